@@ -239,7 +239,7 @@ const struct rule cluster_rules[] = {
          "drop_voter_after has no effect: {x} voters always keep their votes, and there are {y}"},
     {RULE_WARNING | RULE_COUNTS, min_voters_is_out_of_reach,
      .keys = {{SECTION_CLUSTER, "min_voters"}, {SECTION_CLUSTER, "drop_voter_after"}},
-     .sentence = "a passive witness takes no part in changes of the voters, so drop_voter_after "
+     .sentence = "a passive witness takes no part in changes of the voter set, so drop_voter_after "
                  "leaves {x} voters, not {y}; set min_voters = {x}"},
     {RULE_WARNING, min_voters_is_idle,
      .keys = {{SECTION_CLUSTER, "min_voters"}, {SECTION_CLUSTER, "drop_voter_after"}},

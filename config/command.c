@@ -406,7 +406,7 @@ enum code value_secret_files(const char *text, struct command *list, struct erro
 	if (code != CODE_OK)
 		return code;
 	if (found.word_count > CONFIG_SECRETS_MAX)
-		return error_set(error, CODE_TOO_LARGE, "there are more than %d files",
+		return error_set(error, CODE_TOO_LARGE, "there are more than %d secret files",
 		                 CONFIG_SECRETS_MAX);
 	for (uint8_t i = 0; i < found.word_count; i++) {
 		const char *word = command_word(&found, i);

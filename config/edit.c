@@ -281,8 +281,8 @@ static bool lists_retired_key(const struct edit *edit, struct edit_verdict *verd
 {
 	return edit->retired_key.code != CODE_OK &&
 	       object(verdict,
-	              "%s: use a file that does not list it, unless its secret key is still to be "
-	              "trusted",
+	              "%s: use a configuration file that does not list that key, unless its secret "
+	              "key is still to be trusted",
 	              edit->retired_key.text);
 }
 
@@ -479,10 +479,11 @@ static bool loses_stop(const struct edit *edit, struct edit_verdict *verdict)
 
 		if (set_has(renamed, r) && !role->is_stopped && role->owner == 0 &&
 		    (role->had_owner || set_has(of_started, r)))
-			return object(verdict,
-			              "role %s would start the resources of a stopped role: rename "
-			              "that role by itself, to a name that was never used",
-			              edit->after->setup.roles[r].name);
+			return object(
+			    verdict,
+			    "role %s would start the resources of a stopped role: rename the "
+			    "stopped role in a separate change, to a name that was never used",
+			    edit->after->setup.roles[r].name);
 	}
 	return false;
 }
@@ -521,7 +522,7 @@ static bool stops_successor(const struct edit *edit, uint8_t old, uint8_t r,
 	if (!set_has(edit->unplaced, r))
 		return false;
 	verdict->unplaced = r;
-	return object(verdict, "role %s would be stopped", from);
+	return object(verdict, "role %s would be stopped by the new configuration", from);
 }
 
 static bool causes_outage(const struct edit *edit, struct edit_verdict *verdict)

@@ -149,7 +149,8 @@ static void take_header(struct reading *reading)
 	char *inside = reading->line + 1;
 	char *end = strchr(inside, ']');
 	if (end == NULL) {
-		fault(reading, "the section has no ']'; expected something like [node alpha]");
+		fault(reading,
+		      "the section header has no ']'; expected something like [node alpha]");
 		(void)cut_comment(inside);
 	} else {
 		const char *behind = end + 1 + strspn(end + 1, " \t");

@@ -190,7 +190,7 @@ const struct rule match_rules[] = {
      .sentence = "{a} compares nothing; expected one of file, glob, command, version, "
                  "file_version, certificate, registry and service_account"},
     {RULE_ERROR, match_has_many_subjects, .a = IN_MATCH, .keys = MATCH_SUBJECTS,
-     .sentence = "{a} has {x}; only one of these is allowed in a section"},
+     .sentence = "{a} has {x}; only one of these keys is allowed in a section"},
     {RULE_ERROR, match_lacks_certificate, .a = IN_MATCH,
      .keys = {{SECTION_MATCH, "compare"},
               {SECTION_MATCH, "private_key"},

@@ -123,7 +123,9 @@ static enum code take_status(const char *text, struct probe_question *question, 
 static enum code take_match(const char *text, struct probe_question *question, struct error *error)
 {
 	question->match = text;
-	return *text != '\0' ? CODE_OK : error_set(error, CODE_INVALID, "the text is empty");
+	return *text != '\0' ? CODE_OK
+	                     : error_set(error, CODE_INVALID,
+	                                 "the text that the probe should match is empty");
 }
 
 static enum code take_name(const char *text, struct probe_question *question, struct error *error)

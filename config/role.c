@@ -345,7 +345,7 @@ static bool gate_is_not_enough(const struct subject *on, struct evidence *eviden
 		evidence_add(evidence, 'x',
 		             "with fence = before-takeover a takeover waits for fencing");
 	else if (hook_limit(config, role).ns > 0)
-		evidence_add(evidence, 'x', "the packet gate does not stop the hook");
+		evidence_add(evidence, 'x', "the packet gate does not stop the role's hook");
 	else
 		note_unsilenced(config, role, evidence);
 	return *evidence->text[0] != '\0';

@@ -101,9 +101,10 @@ enum code unit_parse_parameters(const char *text, struct command *words, struct 
 	if (code != CODE_OK)
 		return code;
 	if (found.length > PARAMETERS_BYTES || found.word_count > PARAMETERS_MAX)
-		return error_set(error, CODE_TOO_LARGE,
-		                 "at most %d words of %d bytes in all are allowed", PARAMETERS_MAX,
-		                 PARAMETERS_BYTES);
+		return error_set(
+		    error, CODE_TOO_LARGE,
+		    "at most %d words of %d bytes in all are allowed as start parameters",
+		    PARAMETERS_MAX, PARAMETERS_BYTES);
 	*words = found;
 	return CODE_OK;
 }

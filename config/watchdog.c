@@ -47,8 +47,8 @@ static enum code refuse_lease(struct timing timing, struct error *error)
 static enum code refuse_timeout(struct span timeout, struct span longest, struct error *error)
 {
 	return error_set(error, CODE_INVALID,
-	                 "a timeout of %s resets a host too late, when another node may have taken "
-	                 "over; at most %s (lease + release/2 - heartbeat) is allowed",
+	                 "a watchdog timeout of %s resets a host too late, when another node may "
+	                 "have taken over; at most %s (lease + release/2 - heartbeat) is allowed",
 	                 span_string(timeout).text, span_string(longest).text);
 }
 

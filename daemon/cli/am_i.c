@@ -32,7 +32,7 @@ static void print_answer(const cJSON *role, const char *self)
 	else if (json_is(role, "owner_unknown"))
 		(void)printf("no: no quorum here; the owner is unknown\n");
 	else if (owner[0] == '\0')
-		(void)printf("no: no node is known to run it\n");
+		(void)printf("no: no node is known to run the role\n");
 	else
 		(void)printf("no: the owner is %s\n", owner);
 	(void)fflush(stdout);

@@ -16,8 +16,8 @@
 #include "daemon/cli/procedure.h"
 #include "daemon/cli/submit.h"
 
-static const struct cli_option keep_roles_option = {.name = "--keep-roles",
-                                                    .help = "only pause the node"};
+static const struct cli_option keep_roles_option = {
+    .name = "--keep-roles", .help = "only pause the node; do not move its roles"};
 static const struct cli_option failback_option = {
     .name = "--failback", .help = "also move back the roles that list this node first"};
 

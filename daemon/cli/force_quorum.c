@@ -63,12 +63,13 @@ static enum exit_code wait_until_open(const struct options *options, double forc
 		    result == EXIT_DONE && !is_open && !wait_again(end, ASK_AGAIN_MS);
 
 		if (is_open)
-			(void)printf("The new voters count. The others get their votes back when "
-			             "they return.\n");
+			(void)printf("The new voters count. The other members get their votes back "
+			             "when they return.\n");
 		if (is_late)
 			(void)fprintf(
 			    stderr, "failoverd: %s: %s\n", ACTION,
-			    json_string(generation, "text", "not stored yet: see the log"));
+			    json_string(generation, "text",
+			                "the new voter set is not stored yet: see the log"));
 		cJSON_Delete(status);
 		if (result != EXIT_DONE || is_open || is_late)
 			return is_late ? EXIT_REFUSED : result;

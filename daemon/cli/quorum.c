@@ -224,7 +224,7 @@ static void print_votes(const cJSON *status)
 		(void)printf(
 		    "if one node is unreachable, the other fences it and continues alone\n");
 	else if (heard == needed)
-		(void)printf("the loss of one more loses quorum\n");
+		(void)printf("the loss of one more voter loses quorum\n");
 	else
 		(void)printf("quorum survives the loss of any %.0f\n", heard - needed);
 	print_generation(status);

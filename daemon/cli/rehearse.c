@@ -24,7 +24,7 @@ static const struct cli_option stay_option = {.name = "--stay",
 static const struct cli_option connect_option = {
     .name = "--connect",
     .value = "ADDRESS:PORT",
-    .help = "measure how long a client cannot connect to it"};
+    .help = "measure how long clients cannot connect to this port"};
 
 /* --- the outage as a TCP client sees it */
 
@@ -252,7 +252,7 @@ static enum exit_code find_nodes(struct rehearsal *rehearsal)
 		refuse(rehearsal->role, "this member has no quorum", "; see `failoverd status`");
 		result = EXIT_REFUSED;
 	} else if (result == EXIT_DONE && (owner == NULL || !json_equals(role, "phase", "up"))) {
-		refuse(rehearsal->role, "it is not up", "");
+		refuse(rehearsal->role, "the role is not up", "");
 		result = EXIT_REFUSED;
 	}
 	(void)snprintf(rehearsal->home, NAME_BYTES, "%s", owner == NULL ? "" : owner);
@@ -265,7 +265,7 @@ static enum exit_code find_nodes(struct rehearsal *rehearsal)
 			               name);
 	}
 	if (result == EXIT_DONE && rehearsal->count == 0) {
-		refuse(rehearsal->role, "it has no other node", "");
+		refuse(rehearsal->role, "the role has no other node", "");
 		result = EXIT_REFUSED;
 	}
 	return result;

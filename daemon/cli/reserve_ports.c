@@ -91,7 +91,7 @@ const struct subcommand command_reserve_ports = {
     .most = 1,
     .options = {FILE_OPTIONS},
     .run = run_reserve_ports,
-    .summary = "keep other users from the daemon's UDP ports",
+    .summary = "keep other users from binding the daemon's UDP ports",
     .details = "For failoverd-port.service. DIRECTORY holds the configuration files of a witness "
 	       "that serves many clusters.",
 };

@@ -122,11 +122,11 @@ static const char *why_not(const struct roll_progress *progress, const cJSON *js
 	const double age_s = (double)wall_clock_s() - json_double(json, "at");
 
 	if (!is_whole)
-		return "it is damaged, or from another version";
+		return "the progress file is damaged, or from another version";
 	if (!json_equals(json, "plan", progress->plan))
-		return "it had a different command or different members";
-	/* Accept a file from the future too: a host without a real-time clock boots in the past. */
-	return age_s < FRESH_S ? NULL : "it is more than 24 hours old";
+		return "the earlier roll had a different command or different members";
+	/* A negative age is accepted: a host without a real-time clock boots in the past. */
+	return age_s < FRESH_S ? NULL : "the earlier roll is more than 24 hours old";
 }
 
 static void forget(struct roll_progress *progress, const char *why)

@@ -111,7 +111,7 @@ static enum exit_code run_directory(const struct options *options)
 	struct error error;
 
 	return finish(platform_install_directory(options->operands[0], &error), &error, options,
-	              "only administrators can change it");
+	              "only administrators can change the directory");
 }
 
 /* Removes the address filter that a killed daemon has left. The filter stays if it may still be
@@ -179,7 +179,7 @@ const struct subcommand command_service_uninstall = {
     .name = "service uninstall",
     .run = run_service_uninstall,
     .summary = "remove the daemon's Windows service",
-    .details = "Refused while it runs. Configuration, key and state are kept.",
+    .details = "Refused while the service runs. Configuration, key and state are kept.",
 };
 
 const struct subcommand command_service_start = {
@@ -203,5 +203,6 @@ const struct subcommand command_directory = {
     .most = 1,
     .run = run_directory,
     .summary = "make or check the directory for the programs",
-    .details = "What the installer checks on Windows. Exit code 1: other users could change it.",
+    .details = "The Windows installer runs this check on the program directory. Exit code 1: other "
+               "users could change the directory.",
 };

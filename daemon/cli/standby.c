@@ -18,7 +18,7 @@ static const char *obstacle_of_follower(const cJSON *status, const cJSON *role, 
 	const char *why = obstacle(status, leader, view_node(leader, self));
 
 	if (why == NULL && json_equals(leader, "next", self) && !json_equals(role, "next", self))
-		return "it could not run here together with the role that it follows";
+		return "the role could not run here together with the role that it follows";
 	return why;
 }
 
@@ -31,8 +31,9 @@ static const char *obstacle(const cJSON *status, const cJSON *role, const cJSON 
 	if (node == NULL)
 		return "the role does not list this host";
 	if (json_equals(role, "owner", json_string(node, "member", "?")))
-		return json_equals(role, "phase", "up") ? NULL
-		                                        : "this host owns it, but it is not up";
+		return json_equals(role, "phase", "up")
+		           ? NULL
+		           : "this host owns the role, but the role is not up";
 	if (strcmp(reason, "constraint") == 0 && json_string(role, "with", NULL) != NULL &&
 	    no_takeover == NULL)
 		return obstacle_of_follower(status, role, json_string(node, "member", "?"));
@@ -57,7 +58,7 @@ static const char *delay(const struct options *options, const cJSON *status, con
 	if (request.members == NULL || json_equals(status, "self", request.members))
 		return NULL;
 	if (client_fetch(options, &request, forecast) != EXIT_DONE)
-		return "the daemon gave no forecast";
+		return "the daemon gave no forecast of the takeover";
 	role = json_named(json_get(*forecast, "roles"), json_string(role, "name", ""));
 	return json_double(role, "wait_ms") > 0 ? json_string(role, "reason", "it would wait")
 	                                        : NULL;

@@ -586,7 +586,7 @@ static void print_watchdog(const cJSON *watchdog, const struct paint *paint)
 	else if (cJSON_IsString(json_get(watchdog, "device")))
 		paint_text(paint, ", %s (%s) with %s, %s", json_string(watchdog, "device", "?"),
 		           json_string(watchdog, "identity", "?"), timeout,
-		           armed ? "armed, fed " : "not armed: nothing is owned here");
+		           armed ? "armed, fed " : "not armed: no role is owned here");
 	paint_text(paint, "%s%s\n", armed ? fed : "", armed ? " ago" : "");
 }
 
@@ -626,7 +626,7 @@ static void print_store(const cJSON *store, const struct paint *paint)
 	    paint_text(paint, "%s: its vote is given to %s\n", role->string,
 	               cJSON_IsString(role) ? role->valuestring : "?");
 	cJSON_ArrayForEach(role, json_get(store, "needed_by"))
-	    paint_text(paint, "%s is owned here with its vote: too few members answer\n",
+	    paint_text(paint, "%s is owned here with the witness's vote: too few members answer\n",
 	               cJSON_GetStringValue(role));
 }
 

@@ -32,10 +32,11 @@ static const char *refusal_text(uint8_t reason)
 	    [REFUSED_PROMISED] = "this vote is promised to another node",
 	    [REFUSED_ABSTAINING] = "this member abstains: its earlier promises are unknown",
 	    [REFUSED_RELEARNING] = "this member has no state and was not admitted yet",
-	    [REFUSED_OLD_EPOCH] = "the epoch is not above those granted before",
+	    [REFUSED_OLD_EPOCH] = "the requested epoch is not above those granted before",
 	    [REFUSED_SHARED] = "one of its resources is promised to another node in another role",
 	    [REFUSED_OLD_RECORD] = "the candidate has not seen the latest command or in-sync set",
-	    [REFUSED_NOT_STORED] = "this member has not stored on disk what a vote needs",
+	    [REFUSED_NOT_STORED] =
+		"this member has not yet stored on disk the state that a vote needs",
 	};
 	return reason < REFUSAL_REASONS ? texts[reason] : "?";
 }
@@ -93,12 +94,14 @@ const char *obstacle_text(enum obstacle obstacle)
 	    [OBSTACLE_QUORUM] = "too few voters are reachable",
 	    [OBSTACLE_VOTES] = "the other voters have promised or withhold their votes",
 	    [OBSTACLE_BOOT] = "a preferred node may still be booting or reloading",
-	    [OBSTACLE_SUCCESSOR] = "the node it was handed to has precedence",
+	    [OBSTACLE_SUCCESSOR] = "the node that the role was handed to has precedence",
 	    [OBSTACLE_FENCING] = "the last owner is being fenced first",
 	    [OBSTACLE_FENCE_TURN] = "a higher-ranked node has to fence the last owner first",
 	    [OBSTACLE_FENCE_FAILED] = "the last owner could not be fenced from here",
-	    [OBSTACLE_FLAPPING] = "it has failed over too often, and waits before it does again",
-	    [OBSTACLE_RETRIED] = "its failures seem to share a cause, so its last owner retries it",
+	    [OBSTACLE_FLAPPING] =
+		"the role has failed over too often, and the next failover is delayed",
+	    [OBSTACLE_RETRIED] =
+		"the role's failures seem to share a cause, so its last owner retries it",
 	    [OBSTACLE_RESERVED] = "other roles have to reach their nodes first",
 	    [OBSTACLE_NO_FENCE] =
 		("the last owner has to be fenced first, and this node has no fence agent for it"),
@@ -170,7 +173,7 @@ static void write_penalty(const struct words *w, char *out, size_t size)
 static void write_stale(const struct words *w, char *out, size_t size)
 {
 	static const char *const texts[STALE_REASONS] = {
-	    [STALE_NOT] = "it was left out",
+	    [STALE_NOT] = "it was left out of the in-sync set",
 	    [STALE_REMOVED] = "the role no longer lists the node",
 	    [STALE_UNREACHABLE] = "the node is unreachable",
 	    [STALE_LEAVING] = "the node is shutting down",
@@ -464,7 +467,7 @@ static const struct sentence {
 	"no quorum: only {count} of {total} voters are reachable; no role can be acquired here"},
     [DECISION_SEEKING] = {"seeking", LEVEL_INFO, .write = write_seeking},
     [DECISION_WITHDRAWN] = {"withdrawn", LEVEL_INFO, .text =
-	"{role}: withdrawn from epoch {epoch}: {count} of {total} votes"},
+	"{role}: withdrawn from epoch {epoch}: {count} of {total} votes are no majority"},
     [DECISION_TAKEN] = {"acquired", LEVEL_WARNING, .text =
 	"{role}: acquired at epoch {epoch}: {count} of {total} votes, lease {span}"},
     [DECISION_UP] = {"up", LEVEL_WARNING, .text =
@@ -486,7 +489,7 @@ static const struct sentence {
     [DECISION_NEAR_ENOUGH] = {"voters-fast-enough", LEVEL_INFO, .text =
 	"a majority of the voters answers fast enough for the lease again"},
     [DECISION_PROMISE_LAPSED] = {"promise-lapsed", LEVEL_INFO, .text =
-	"every longer promise has expired: after a reboot this member abstains for {span}"},
+	"every promise from an earlier, longer lease has expired: after a reboot this member abstains for {span}"},
     [DECISION_RELEASING] = {"releasing", LEVEL_WARNING, .write = write_releasing},
     [DECISION_RELEASED] = {"released", LEVEL_WARNING, .write = write_released},
     [DECISION_FAILED_HERE] = {"failed", LEVEL_ERROR, .write = write_failed_here},
@@ -508,7 +511,7 @@ static const struct sentence {
 	"backup: it is not promoted"},
     [DECISION_WANTED] = {"wanted", LEVEL_WARNING, .write = write_wanted},
     [DECISION_PAUSED] = {"paused", LEVEL_WARNING, .text =
-	"paused, requested on {peer}: acquires no roles"},
+	"paused, requested on {peer}: this node acquires no roles"},
     [DECISION_RESUMED] = {"resumed", LEVEL_WARNING, .text = "resumed, requested on {peer}"},
     [DECISION_RESTARTING] = {"restarting", LEVEL_INFO, .write = write_restarting},
     [DECISION_CLEARED] = {"cleared", LEVEL_WARNING, .text =
@@ -603,8 +606,7 @@ static const struct sentence {
 	"continuing alone: {peer} was fenced or has shut down"},
     [DECISION_FORCED] = {"quorum-forced", LEVEL_WARNING, .write = write_forced},
     [DECISION_FORCE_OPEN] = {"forced-quorum-open", LEVEL_WARNING, .text =
-	"the forced quorum is open: all its voters were heard, and their earlier promises are "
-	"over"},
+	"the forced quorum is open: all its voters were heard and their earlier promises have expired, so their votes now count"},
     [DECISION_FORCE_CONTESTED] = {"force-contested", LEVEL_ERROR, .text =
 	"the forced quorum of {peer} waits for all members, which may have a majority of their "
 	"own; connect them, or switch them off and force the quorum again"},

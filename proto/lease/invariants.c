@@ -47,9 +47,9 @@ static bool a_promise_was_renewed_before_now(const struct voter *voter, struct i
 const char *voter_check(const struct voter *voter, struct instant now)
 {
 	if (!a_granted_epoch_is_covered_by_top(voter))
-		return "a granted epoch is covered by top";
+		return "no granted epoch exceeds the voter's top epoch";
 	if (!top_is_covered_by_what_was_seen(voter))
-		return "top is covered by what was seen";
+		return "the voter's top epoch does not exceed the highest epoch seen";
 	if (!a_promise_names_its_epoch_and_page(voter))
 		return "a promise names its epoch and page";
 	if (!a_promise_ends_after_it_was_renewed(voter))
@@ -134,7 +134,7 @@ static const char *claim_check(const struct role *role, struct instant now)
 	if (!a_release_stops_the_resources(role))
 		return "a release stops the resources";
 	if (!what_may_run_is_being_released(role))
-		return "what may run is being released";
+		return "a role that may still run is being released";
 	if (!a_claim_has_an_epoch(role))
 		return "a claim has an epoch";
 	if (!the_local_voter_has_seen_the_epoch(role))
@@ -144,11 +144,11 @@ static const char *claim_check(const struct role *role, struct instant now)
 	if (!a_lease_was_confirmed_before_now(role, now))
 		return "a lease was confirmed before now";
 	if (!a_seeker_withdraws_in_time(role, now))
-		return "a seeker withdraws in time";
+		return "a node that seeks votes withdraws in time";
 	if (!only_an_owner_carries_out_commands(role))
 		return "only an owner carries out commands";
 	if (!the_disk_knows_nothing_newer(role))
-		return "the disk knows nothing newer";
+		return "the state on disk is not newer than the state in memory";
 	return NULL;
 }
 
@@ -268,7 +268,7 @@ static const char *kept_role_check(const struct kept_role *kept, struct instant 
 	if (!its_states_exist(kept))
 		return "the kept states are valid";
 	if (!what_is_up_has_an_epoch(kept))
-		return "what is up has an epoch";
+		return "a role that is up has an epoch";
 	return voter_check(&voter, now);
 }
 

@@ -317,7 +317,7 @@ static enum refusal check_page(struct admission *admission, struct message *mess
 
 	if (!statement_read(&message->reader, held, body) ||
 	    !wire_peek(body->bytes, body->length, &stamp))
-		return malformed(error, "a page is cut short");
+		return malformed(error, "a page of a heartbeat is cut short");
 	/* The stamps of another cluster cannot be compared with those in the replay window. */
 	if (cluster_ids_conflict(admission->cluster_id, wire_peek_cluster_id(body->bytes)))
 		return REFUSAL_CLUSTER_ID;
@@ -333,7 +333,7 @@ static enum refusal check_page(struct admission *admission, struct message *mess
 	if (wire_decode(body->bytes, body->length, page, error) != CODE_OK)
 		return REFUSAL_MALFORMED;
 	if (page->cluster != admission->cluster || page->sender != peer->id)
-		return malformed(error, "the statement names another cluster or member");
+		return malformed(error, "the signed statement names another cluster or member");
 	return REFUSAL_NONE;
 }
 
@@ -452,7 +452,7 @@ const char *refusal_advice(enum refusal refusal)
 {
 	static const char *const texts[REFUSALS] = {
 	    [REFUSAL_JUNK] = "not a datagram of this protocol",
-	    [REFUSAL_VERSION] = "another major version: upgrade the older member",
+	    [REFUSAL_VERSION] = "another major version of the protocol: upgrade the older member",
 	    [REFUSAL_WRONG_CLUSTER] =
 		"the name in [cluster] or the key of this member differs: compare both files",
 	    [REFUSAL_UNKNOWN_MEMBER] = "the sender is not in this configuration",
@@ -464,9 +464,9 @@ const char *refusal_advice(enum refusal refusal)
 	    [REFUSAL_REPLAY] = "the network delays or duplicates datagrams; if it continues, two "
 			       "hosts may use the same key, or traffic is being replayed",
 	    [REFUSAL_TOO_MANY] = "flood from the sender",
-	    [REFUSAL_BAD_SIGNATURE] =
-		"sealed, but not signed by the sender: the key of this member may be stolen",
-	    [REFUSAL_MALFORMED] = "authentic, but not valid",
+	    [REFUSAL_BAD_SIGNATURE] = "the datagram is sealed, but not signed by the sender: the "
+	                              "key of this member may be stolen",
+	    [REFUSAL_MALFORMED] = "the datagram is authentic, but its content is not valid",
 	    [REFUSAL_CLUSTER_ID] = "the sender belongs to another cluster of the same name",
 	};
 	return texts[refusal];

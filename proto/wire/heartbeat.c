@@ -50,21 +50,27 @@ static enum code check_echo(const struct heartbeat *heartbeat, uint8_t index, st
 
 	if (echo->member == 0 || echo->member == heartbeat->sender)
 		return error_set(error, CODE_INVALID,
-		                 "echo %u: of no member or of the sender itself", index);
+		                 "echo %u in the heartbeat: of no member or of the sender itself",
+		                 index);
 	if (!is_incarnation(echo->stamp.incarnation))
-		return error_set(error, CODE_INVALID, "echo %u: incarnation %u", index,
+		return error_set(error, CODE_INVALID,
+		                 "echo %u in the heartbeat: impossible incarnation %u", index,
 		                 echo->stamp.incarnation);
 	if (echo->path_count > PATHS_MAX)
-		return error_set(error, CODE_INVALID, "echo %u: %u paths, at most %d", index,
+		return error_set(error, CODE_INVALID,
+		                 "echo %u in the heartbeat: %u paths, at most %d", index,
 		                 echo->path_count, PATHS_MAX);
 	for (uint8_t i = 0; i < echo->path_count; i++)
 		if (echo->paths[i].loss_percent > 100)
-			return error_set(error, CODE_INVALID, "echo %u: path %u: loss of %u %%",
-			                 index, i, echo->paths[i].loss_percent);
+			return error_set(
+			    error, CODE_INVALID,
+			    "echo %u in the heartbeat: path %u: impossible loss of %u %%", index, i,
+			    echo->paths[i].loss_percent);
 	for (uint8_t i = 0; i < index; i++)
 		if (heartbeat->echoes[i].member == echo->member)
-			return error_set(error, CODE_INVALID, "echo %u: same member as echo %u",
-			                 index, i);
+			return error_set(error, CODE_INVALID,
+			                 "echo %u in the heartbeat: same member as echo %u", index,
+			                 i);
 	return CODE_OK;
 }
 
@@ -94,22 +100,27 @@ static enum code check_request(const struct heartbeat *heartbeat, uint8_t index,
 	const struct request *request = &heartbeat->requests[index];
 
 	if (request->id == 0)
-		return error_set(error, CODE_INVALID, "request %u: id 0", index);
+		return error_set(error, CODE_INVALID, "request %u in the heartbeat: id 0", index);
 	if ((unsigned)request->kind >= REQUEST_KINDS)
-		return error_set(error, CODE_INVALID, "request %u: unknown kind %u", index,
+		return error_set(error, CODE_INVALID,
+		                 "request %u in the heartbeat: unknown kind %u", index,
 		                 (unsigned)request->kind);
 	if ((unsigned)request->purpose >= (request->kind == REQUEST_MOVE ? MOVE_PURPOSES : 1))
-		return error_set(error, CODE_INVALID, "request %u: unknown purpose %u", index,
+		return error_set(error, CODE_INVALID,
+		                 "request %u in the heartbeat: unknown purpose %u", index,
 		                 (unsigned)request->purpose);
 	if ((request->role != 0) != request_needs[request->kind].role)
-		return error_set(error, CODE_INVALID, "request %u: %s with%s a role", index,
+		return error_set(error, CODE_INVALID,
+		                 "request %u in the heartbeat: %s with%s a role", index,
 		                 request_word(request->kind), request->role == 0 ? "out" : "");
 	if (request_needs[request->kind].target && request->target == 0)
-		return error_set(error, CODE_INVALID, "request %u: %s without a member", index,
+		return error_set(error, CODE_INVALID,
+		                 "request %u in the heartbeat: %s without a member", index,
 		                 request_word(request->kind));
 	for (uint8_t i = 0; i < index; i++)
 		if (heartbeat->requests[i].id == request->id)
-			return error_set(error, CODE_INVALID, "request %u: same id as request %u",
+			return error_set(error, CODE_INVALID,
+			                 "request %u in the heartbeat: same id as request %u",
 			                 index, i);
 	return CODE_OK;
 }
@@ -119,67 +130,83 @@ static enum code check_answer(const struct heartbeat *heartbeat, uint8_t index, 
 	const struct answer *answer = &heartbeat->answers[index];
 
 	if (answer->requester == 0 || answer->request == 0)
-		return error_set(error, CODE_INVALID, "answer %u: to no member or to request 0",
-		                 index);
+		return error_set(error, CODE_INVALID,
+		                 "answer %u in the heartbeat: to no member or to request 0", index);
 	if ((unsigned)answer->verdict >= VERDICTS)
-		return error_set(error, CODE_INVALID, "answer %u: unknown verdict %u", index,
+		return error_set(error, CODE_INVALID,
+		                 "answer %u in the heartbeat: unknown verdict %u", index,
 		                 (unsigned)answer->verdict);
 	if (answer->verdict == VERDICT_UNFIT && answer->detail >= UNFIT_REASONS)
-		return error_set(error, CODE_INVALID, "answer %u: unknown reason %u", index,
+		return error_set(error, CODE_INVALID,
+		                 "answer %u in the heartbeat: unknown reason %u", index,
 		                 answer->detail);
 	for (uint8_t i = 0; i < index; i++)
 		if (heartbeat->answers[i].requester == answer->requester &&
 		    heartbeat->answers[i].request == answer->request)
 			return error_set(error, CODE_INVALID,
-			                 "answer %u: same request as answer %u", index, i);
+			                 "answer %u in the heartbeat: same request as answer %u",
+			                 index, i);
 	return CODE_OK;
 }
 
 static enum code check_claim(const struct role_report *report, uint8_t index, struct error *error)
 {
 	if ((unsigned)report->claim >= CLAIM_STATES)
-		return error_set(error, CODE_INVALID, "role %u: unknown claim %u", index,
-		                 (unsigned)report->claim);
+		return error_set(error, CODE_INVALID, "role %u in the heartbeat: unknown claim %u",
+		                 index, (unsigned)report->claim);
 	if ((unsigned)report->unfit >= UNFIT_REASONS)
-		return error_set(error, CODE_INVALID, "role %u: unknown reason %u", index,
-		                 (unsigned)report->unfit);
+		return error_set(error, CODE_INVALID, "role %u in the heartbeat: unknown reason %u",
+		                 index, (unsigned)report->unfit);
 	if ((unsigned)report->phase >= ROLE_PHASES)
-		return error_set(error, CODE_INVALID, "role %u: unknown phase %u", index,
-		                 (unsigned)report->phase);
+		return error_set(error, CODE_INVALID, "role %u in the heartbeat: unknown phase %u",
+		                 index, (unsigned)report->phase);
 	if (report->claim != CLAIM_NONE && !report->is_candidate)
-		return error_set(error, CODE_INVALID, "role %u: %s, but no candidate", index,
-		                 claim_word(report->claim));
+		return error_set(error, CODE_INVALID,
+		                 "role %u in the heartbeat: %s, but the sender is no candidate",
+		                 index, claim_word(report->claim));
 	if (report->successor != 0 && !report->is_candidate)
-		return error_set(error, CODE_INVALID, "role %u: a successor, but no candidate",
-		                 index);
+		return error_set(
+		    error, CODE_INVALID,
+		    "role %u in the heartbeat: a successor, but the sender is no candidate", index);
 	if (report->fences && !report->is_candidate)
-		return error_set(error, CODE_INVALID, "role %u: fences, but no candidate", index);
+		return error_set(error, CODE_INVALID,
+		                 "role %u in the heartbeat: fences, but the sender is no candidate",
+		                 index);
 	if (report->may_run && report->claim != CLAIM_RELEASING)
-		return error_set(error, CODE_INVALID, "role %u: may run, but is not releasing",
-		                 index);
+		return error_set(error, CODE_INVALID,
+		                 "role %u in the heartbeat: may run, but is not releasing", index);
 	if (report->expired && report->claim != CLAIM_RELEASING)
-		return error_set(error, CODE_INVALID, "role %u: expired, but is not releasing",
-		                 index);
+		return error_set(error, CODE_INVALID,
+		                 "role %u in the heartbeat: expired, but is not releasing", index);
 	if (report->gated && report->claim == CLAIM_NONE)
-		return error_set(error, CODE_INVALID, "role %u: gated, but has no claim", index);
+		return error_set(error, CODE_INVALID,
+		                 "role %u in the heartbeat: gated, but has no claim", index);
 	if (report->in_maintenance && report->claim != CLAIM_HOLDING)
-		return error_set(error, CODE_INVALID, "role %u: in maintenance, but not holding",
+		return error_set(error, CODE_INVALID,
+		                 "role %u in the heartbeat: in maintenance, but not holding",
 		                 index);
 	if (report->placed && !report->is_candidate)
-		return error_set(error, CODE_INVALID, "role %u: placed, but no candidate", index);
+		return error_set(error, CODE_INVALID,
+		                 "role %u in the heartbeat: placed, but the sender is no candidate",
+		                 index);
 	if (report->penalty != 0 && !report->is_candidate)
-		return error_set(error, CODE_INVALID, "role %u: a penalty, but no candidate",
-		                 index);
+		return error_set(
+		    error, CODE_INVALID,
+		    "role %u in the heartbeat: a penalty, but the sender is no candidate", index);
 	if (report->readiness != READY && !report->is_candidate)
-		return error_set(error, CODE_INVALID, "role %u: not ready, but no candidate",
-		                 index);
+		return error_set(
+		    error, CODE_INVALID,
+		    "role %u in the heartbeat: not ready, but the sender is no candidate", index);
 	if (report->copy.state != COPY_UNKNOWN && !report->is_candidate)
-		return error_set(error, CODE_INVALID, "role %u: a copy, but no candidate", index);
+		return error_set(error, CODE_INVALID,
+		                 "role %u in the heartbeat: a copy, but the sender is no candidate",
+		                 index);
 	if (report->claim != CLAIM_NONE && report->claim_epoch == 0)
-		return error_set(error, CODE_INVALID, "role %u: %s at epoch 0", index,
-		                 claim_word(report->claim));
+		return error_set(error, CODE_INVALID, "role %u in the heartbeat: %s at epoch 0",
+		                 index, claim_word(report->claim));
 	if (report->claim != CLAIM_NONE && report->successor != 0)
-		return error_set(error, CODE_INVALID, "role %u: %s and names a successor", index,
+		return error_set(error, CODE_INVALID,
+		                 "role %u in the heartbeat: %s and names a successor", index,
 		                 claim_word(report->claim));
 	return CODE_OK;
 }
@@ -192,20 +219,23 @@ static enum code check_role(const struct heartbeat *heartbeat, uint8_t index, st
 	if (code != CODE_OK)
 		return code;
 	if (report->role == 0 && report->number == 0)
-		return error_set(error, CODE_INVALID, "role %u: id 0", index);
+		return error_set(error, CODE_INVALID, "role %u in the heartbeat: id 0", index);
 	if (report->top > EPOCH_MAX || report->granted > EPOCH_MAX ||
 	    report->claim_epoch > EPOCH_MAX || report->record.epoch > EPOCH_MAX)
-		return error_set(error, CODE_INVALID, "role %u: an epoch that no cluster reaches",
+		return error_set(error, CODE_INVALID,
+		                 "role %u in the heartbeat: an epoch that no cluster reaches",
 		                 index);
 	if (report->holder != 0 &&
 	    (report->granted == 0 || !is_incarnation(report->by.incarnation)))
-		return error_set(error, CODE_INVALID, "role %u: grant at epoch 0 or by nothing",
-		                 index);
+		return error_set(error, CODE_INVALID,
+		                 "role %u in the heartbeat: grant at epoch 0 or by nothing", index);
 	if (report->holder == 0 && (report->granted != 0 || report->by.incarnation != 0 ||
 	                            report->by.seq != 0 || report->endless))
-		return error_set(error, CODE_INVALID, "role %u: grant to no member", index);
+		return error_set(error, CODE_INVALID,
+		                 "role %u in the heartbeat: grant to no member", index);
 	if (report->record.wanted != WANTED_STARTED && report->record.wanted != WANTED_STOPPED)
-		return error_set(error, CODE_INVALID, "role %u: unknown wanted %u", index,
+		return error_set(error, CODE_INVALID,
+		                 "role %u in the heartbeat: unknown wanted state %u", index,
 		                 (unsigned)report->record.wanted);
 	return CODE_OK;
 }
@@ -224,7 +254,8 @@ static enum code check_roles_differ(const struct heartbeat *heartbeat, struct er
 		for (uint8_t i = 0; i < r; i++)
 			if (roles[i].role == roles[r].role && roles[i].number == roles[r].number)
 				return error_set(error, CODE_INVALID,
-				                 "role %u: same role as role %u", r, i);
+				                 "role %u in the heartbeat: same role as role %u",
+				                 r, i);
 	}
 	return CODE_OK;
 }
@@ -234,14 +265,17 @@ static enum code check_fenced(const struct heartbeat *heartbeat, uint8_t index, 
 	const struct fenced *fenced = &heartbeat->fenced[index];
 
 	if (fenced->member == 0 || fenced->member == heartbeat->sender)
-		return error_set(error, CODE_INVALID, "fenced %u: no member or the sender itself",
+		return error_set(error, CODE_INVALID,
+		                 "fenced %u in the heartbeat: no member or the sender itself",
 		                 index);
 	if (!is_incarnation(fenced->incarnation))
-		return error_set(error, CODE_INVALID, "fenced %u: incarnation %u", index,
+		return error_set(error, CODE_INVALID,
+		                 "fenced %u in the heartbeat: impossible incarnation %u", index,
 		                 fenced->incarnation);
 	for (uint8_t i = 0; i < index; i++)
 		if (heartbeat->fenced[i].member == fenced->member)
-			return error_set(error, CODE_INVALID, "fenced %u: same member as fenced %u",
+			return error_set(error, CODE_INVALID,
+			                 "fenced %u in the heartbeat: same member as fenced %u",
 			                 index, i);
 	return CODE_OK;
 }
@@ -252,7 +286,8 @@ static enum code check_released(const struct heartbeat *heartbeat, uint8_t index
 	const struct released *released = &heartbeat->released[index];
 
 	if (released->member == 0 || released->role == 0)
-		return error_set(error, CODE_INVALID, "released %u: no member or no role", index);
+		return error_set(error, CODE_INVALID,
+		                 "released %u in the heartbeat: no member or no role", index);
 	return CODE_OK;
 }
 
@@ -277,8 +312,9 @@ static enum code check_list(const struct heartbeat *heartbeat, const struct list
 	uint8_t count = *((const uint8_t *)heartbeat + list->count_at);
 
 	if (count > list->most)
-		return error_set(error, CODE_INVALID, "%u %s, at most %u", count, list->name,
-		                 list->most);
+		return error_set(error, CODE_INVALID,
+		                 "the heartbeat has %u %s, at most %u are allowed", count,
+		                 list->name, list->most);
 	for (uint8_t i = 0; i < count; i++) {
 		enum code code = list->check(heartbeat, i, error);
 		if (code != CODE_OK)
@@ -290,22 +326,25 @@ static enum code check_list(const struct heartbeat *heartbeat, const struct list
 enum code heartbeat_check(const struct heartbeat *heartbeat, struct error *error)
 {
 	if (heartbeat->unsure_epoch > EPOCH_MAX)
-		return error_set(error, CODE_INVALID, "unsure epoch: too large");
+		return error_set(error, CODE_INVALID, "the heartbeat's unsure epoch is too large");
 	if (heartbeat->cluster == 0 || heartbeat->sender == 0)
-		return error_set(error, CODE_INVALID, "cluster or sender is 0");
+		return error_set(error, CODE_INVALID, "the heartbeat's cluster or sender is 0");
 	if (!is_incarnation(heartbeat->stamp.incarnation))
 		return error_set(error, CODE_INVALID, "incarnation %u",
 		                 heartbeat->stamp.incarnation);
 	if (heartbeat->has_clock && (heartbeat->clock.ns < 0 || heartbeat->clock.ns > CLOCK_MAX_NS))
-		return error_set(error, CODE_INVALID, "the clock is out of range");
+		return error_set(error, CODE_INVALID, "the heartbeat's clock is out of range");
 	if (heartbeat->disarm.left_ms > DISARM_MAX_MS)
-		return error_set(error, CODE_INVALID, "disarm: for %u ms, at most %d",
-		                 heartbeat->disarm.left_ms, DISARM_MAX_MS);
+		return error_set(
+		    error, CODE_INVALID,
+		    "the heartbeat announces cluster maintenance for %u ms, at most %d are allowed",
+		    heartbeat->disarm.left_ms, DISARM_MAX_MS);
 	enum code code = check_timing(heartbeat->timing, error);
 	if (code != CODE_OK)
 		return code;
 	if (!heartbeat->has_requests && heartbeat->request_count + heartbeat->answer_count > 0)
-		return error_set(error, CODE_INVALID, "requests on a page that says it has none");
+		return error_set(error, CODE_INVALID,
+		                 "the heartbeat has requests on a page that says it has none");
 	for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
 		code = check_list(heartbeat, &lists[i], error);
 		if (code != CODE_OK)

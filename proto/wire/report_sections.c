@@ -123,7 +123,8 @@ enum code wire_get_resources(struct reader *reader, struct heartbeat *heartbeat,
 			wire_get_text(&part, report.reason, sizeof report.reason);
 		}
 		if (part.truncated)
-			return error_set(error, CODE_INVALID, "resource %u: cut short",
+			return error_set(error, CODE_INVALID,
+			                 "resource %u in the heartbeat: cut short",
 			                 heartbeat->resource_count);
 		/* A later version may add states and fields. */
 		if (state >= RESOURCE_STATES || heartbeat->resource_count == RESOURCES_PER_PAGE)
@@ -182,7 +183,8 @@ enum code wire_get_matches(struct reader *reader, struct heartbeat *heartbeat, s
 		report.days = (uint16_t)reader_take(&part, 2);
 		get_digests(&part, &report);
 		if (part.truncated)
-			return error_set(error, CODE_INVALID, "match %u: cut short",
+			return error_set(error, CODE_INVALID,
+			                 "match %u in the heartbeat: cut short",
 			                 heartbeat->match_count);
 		/* A later version may add states and fields. */
 		if (state >= MATCH_STATES || heartbeat->match_count == MATCHES_PER_PAGE)

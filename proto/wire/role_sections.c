@@ -251,11 +251,13 @@ enum code wire_get_roles(struct reader *reader, struct heartbeat *heartbeat, str
 {
 	while (reader->left > 0) {
 		if (heartbeat->role_count == PAGE_ROLES_MAX)
-			return error_set(error, CODE_INVALID, "more than %d reports",
+			return error_set(error, CODE_INVALID,
+			                 "more than %d reports of roles on a heartbeat page",
 			                 PAGE_ROLES_MAX);
 		struct role_report *report = &heartbeat->roles[heartbeat->role_count++];
 		if (!get_role(reader, report))
-			return error_set(error, CODE_INVALID, "an impossible in-sync set or copy");
+			return error_set(error, CODE_INVALID,
+			                 "the heartbeat has an impossible in-sync set or copy");
 		flip_grant(heartbeat, report);
 	}
 	return CODE_OK;
@@ -291,7 +293,9 @@ enum code wire_get_identities(struct reader *reader, struct heartbeat *heartbeat
 		uint64_t role = reader_take(reader, 8);
 		set.count = (uint8_t)reader_take(reader, 1);
 		if (set.count > IDENTITIES_MAX)
-			return error_set(error, CODE_INVALID, "%u for one role, at most %d",
+			return error_set(error, CODE_INVALID,
+			                 "the heartbeat has %u resource identities for one role, "
+			                 "at most %d are allowed",
 			                 set.count, IDENTITIES_MAX);
 		for (uint8_t i = 0; i < set.count; i++)
 			set.ids[i] = (uint32_t)reader_take(reader, 4);
@@ -471,13 +475,15 @@ enum code wire_get_brief(struct reader *reader, struct heartbeat *heartbeat, str
 	struct codec codec = varint_reader(reader->bytes, reader->left);
 	while (codec.at < codec.size && !codec.has_failed) {
 		if (heartbeat->role_count == PAGE_ROLES_MAX)
-			return error_set(error, CODE_INVALID, "more than %d roles", PAGE_ROLES_MAX);
+			return error_set(error, CODE_INVALID,
+			                 "more than %d roles on a heartbeat page", PAGE_ROLES_MAX);
 		struct role_report *report = &heartbeat->roles[heartbeat->role_count++];
 		*report = (struct role_report){0};
 		pack_report(&codec, heartbeat, report);
 		codec.has_failed |= report->number == 0;
 	}
 	if (codec.has_failed)
-		return error_set(error, CODE_INVALID, "cut short, or an impossible value");
+		return error_set(error, CODE_INVALID,
+		                 "the heartbeat section is cut short, or has an impossible value");
 	return CODE_OK;
 }

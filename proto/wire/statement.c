@@ -27,7 +27,8 @@ enum code statement_add(struct statement *statement, const struct heartbeat *pag
 	struct page_body body;
 
 	if (statement->added == STATEMENT_PAGES_MAX)
-		return error_set(error, CODE_TOO_LARGE, "more than %d pages", STATEMENT_PAGES_MAX);
+		return error_set(error, CODE_TOO_LARGE, "the heartbeat has more than %d pages",
+		                 STATEMENT_PAGES_MAX);
 	const enum code code = wire_encode(page, body.bytes, &body.length, error);
 	if (code != CODE_OK)
 		return code;

@@ -205,9 +205,10 @@ static enum code get_requests(struct reader *reader, struct heartbeat *heartbeat
 	uint8_t answers = (uint8_t)reader_take(reader, 1);
 
 	if (requests > REQUESTS_MAX || answers > ANSWERS_MAX)
-		return error_set(error, CODE_INVALID,
-		                 "%u requests and %u answers, at most %d and %d", requests, answers,
-		                 REQUESTS_MAX, ANSWERS_MAX);
+		return error_set(
+		    error, CODE_INVALID,
+		    "the heartbeat has %u requests and %u answers, at most %d and %d are allowed",
+		    requests, answers, REQUESTS_MAX, ANSWERS_MAX);
 	for (uint8_t i = 0; i < requests; i++) {
 		struct request request = get_request(reader);
 		/* Skip request kinds that only a later version knows. */
@@ -239,7 +240,9 @@ static enum code get_fenced(struct reader *reader, struct heartbeat *heartbeat, 
 	uint8_t count = (uint8_t)reader_take(reader, 1);
 
 	if (count > MEMBERS_MAX)
-		return error_set(error, CODE_INVALID, "%u entries, at most %d", count, MEMBERS_MAX);
+		return error_set(error, CODE_INVALID,
+		                 "the heartbeat section has %u entries, at most %d are allowed",
+		                 count, MEMBERS_MAX);
 	for (uint8_t i = 0; i < count; i++) {
 		heartbeat->fenced[i].member = reader_take(reader, 8);
 		heartbeat->fenced[i].incarnation = (uint32_t)reader_take(reader, 4);
@@ -265,8 +268,9 @@ static enum code get_released(struct reader *reader, struct heartbeat *heartbeat
 	const uint8_t count = (uint8_t)reader_take(reader, 1);
 
 	if (count > RELEASED_MAX)
-		return error_set(error, CODE_INVALID, "%u entries, at most %d", count,
-		                 RELEASED_MAX);
+		return error_set(error, CODE_INVALID,
+		                 "the heartbeat section has %u entries, at most %d are allowed",
+		                 count, RELEASED_MAX);
 	for (uint8_t i = 0; i < count; i++) {
 		heartbeat->released[i].member = reader_take(reader, 8);
 		heartbeat->released[i].role = reader_take(reader, 8);
@@ -292,7 +296,8 @@ static enum code get_dropouts(struct reader *reader, struct heartbeat *heartbeat
 	heartbeat->dropouts.count = (uint8_t)reader_take(reader, 1);
 	heartbeat->dropouts.ago_ms = (uint32_t)reader_take(reader, 4);
 	if (heartbeat->dropouts.member == 0)
-		return error_set(error, CODE_INVALID, "the report names no member");
+		return error_set(error, CODE_INVALID,
+		                 "the heartbeat's dropout report names no member");
 	return CODE_OK;
 }
 
@@ -384,7 +389,9 @@ static enum code get_generation(struct reader *reader, struct heartbeat *heartbe
 	forcing->others_are_off = (bits & BIT_OTHERS_OFF) != 0;
 	const uint8_t count = (uint8_t)reader_take(reader, 1);
 	if (count == 0 || count > MEMBERS_MAX)
-		return error_set(error, CODE_INVALID, "%u voters, 1 to %d", count, MEMBERS_MAX);
+		return error_set(error, CODE_INVALID,
+		                 "the heartbeat lists %u voters, expected 1 to %d", count,
+		                 MEMBERS_MAX);
 	report->voters.count = count;
 	for (uint8_t i = 0; i < count; i++) {
 		report->voters.ids[i] = reader_take(reader, 8);
@@ -402,7 +409,9 @@ static enum code get_generation(struct reader *reader, struct heartbeat *heartbe
 	forcing->recovery = (bits & BIT_RECOVERED) != 0 ? (uint32_t)reader_take(reader, 4) : 0;
 	wire_get_text(reader, forcing->reason, sizeof forcing->reason);
 	if (!reader->truncated && !generation_report_is_sound(report, heartbeat->voters))
-		return error_set(error, CODE_INVALID, "not a generation that the sender can be in");
+		return error_set(
+		    error, CODE_INVALID,
+		    "the heartbeat names a generation of voters that the sender cannot be in");
 	return CODE_OK;
 }
 
@@ -638,8 +647,9 @@ enum code wire_encode(const struct heartbeat *heartbeat, uint8_t body[WIRE_BODY_
 
 	put_body(&writer, heartbeat);
 	if (writer.used > writer.capacity)
-		return error_set(error, CODE_TOO_LARGE, "page of %zu bytes, at most %d",
-		                 writer.used, WIRE_BODY_BYTES);
+		return error_set(error, CODE_TOO_LARGE,
+		                 "heartbeat page of %zu bytes, at most %d are allowed", writer.used,
+		                 WIRE_BODY_BYTES);
 	*length = writer.used;
 	return CODE_OK;
 }
@@ -673,8 +683,9 @@ static enum code get_head(struct reader *reader, struct heartbeat *heartbeat, st
 		return error_set(error, CODE_INVALID, "head: not a page of this protocol");
 	uint8_t major = (uint8_t)reader_take(reader, 1);
 	if (major != WIRE_MAJOR)
-		return error_set(error, CODE_INVALID, "head: major version %u, this is %d", major,
-		                 WIRE_MAJOR);
+		return error_set(error, CODE_INVALID,
+		                 "head: the heartbeat has major version %u, this member has %d",
+		                 major, WIRE_MAJOR);
 	heartbeat->minor = (uint8_t)reader_take(reader, 1);
 	reader_part(reader, 2); /* skip the statement's length */
 	heartbeat->cluster = reader_take(reader, 8);
@@ -683,7 +694,8 @@ static enum code get_head(struct reader *reader, struct heartbeat *heartbeat, st
 	heartbeat->cluster_id = reader_take(reader, 8);
 	heartbeat->echo_count = (uint8_t)reader_take(reader, 1);
 	if (heartbeat->echo_count > MEMBERS_MAX)
-		return error_set(error, CODE_INVALID, "echoes: %u entries, at most %d",
+		return error_set(error, CODE_INVALID,
+		                 "echoes: the heartbeat has %u entries, at most %d are allowed",
 		                 heartbeat->echo_count, MEMBERS_MAX);
 	for (uint8_t i = 0; i < heartbeat->echo_count; i++) {
 		struct echo *echo = &heartbeat->echoes[i];
@@ -691,8 +703,10 @@ static enum code get_head(struct reader *reader, struct heartbeat *heartbeat, st
 		echo->stamp = get_upper_stamp(reader);
 		echo->path_count = (uint8_t)reader_take(reader, 1);
 		if (echo->path_count > PATHS_MAX)
-			return error_set(error, CODE_INVALID, "echoes: %u paths, at most %d",
-			                 echo->path_count, PATHS_MAX);
+			return error_set(
+			    error, CODE_INVALID,
+			    "echoes: the heartbeat has %u paths, at most %d are allowed",
+			    echo->path_count, PATHS_MAX);
 	}
 	if (reader->truncated)
 		return error_set(error, CODE_INVALID, "head: cut short");
@@ -709,15 +723,20 @@ static enum code get_section(struct reader *reader, enum part where, unsigned *s
 	size_t i = 0;
 
 	if (part.truncated)
-		return error_set(error, CODE_INVALID, "section of kind %u: cut short", kind);
+		return error_set(error, CODE_INVALID, "heartbeat section of kind %u: cut short",
+		                 kind);
 	while (i < SECTIONS && sections[i].kind != kind)
 		i++;
 	if (i == SECTIONS)
 		return CODE_OK;
 	if (sections[i].part != where)
-		return error_set(error, CODE_INVALID, "%s: in the wrong part", sections[i].name);
+		return error_set(error, CODE_INVALID,
+		                 "%s: this section is in the wrong part of the heartbeat",
+		                 sections[i].name);
 	if ((*seen & 1u << i) != 0)
-		return error_set(error, CODE_INVALID, "%s: a second time", sections[i].name);
+		return error_set(error, CODE_INVALID,
+		                 "%s: this section occurs a second time in the heartbeat",
+		                 sections[i].name);
 	*seen |= 1u << i;
 	if (sections[i].get(&part, heartbeat, error) != CODE_OK) {
 		error_wrap(error, "%s", sections[i].name);

@@ -150,7 +150,7 @@ static enum code explain(const struct client *client, struct error *error)
 		    error, CODE_NOT_FOUND,
 		    "the daemon closed the connection: it is shutting down or too busy");
 	if (client->failed == UV_ENOBUFS)
-		return error_set(error, CODE_TOO_LARGE, "the response is too long");
+		return error_set(error, CODE_TOO_LARGE, "the daemon's response is too long");
 	return error_set(error, CODE_SYSTEM, "%s: %s", client->path, uv_strerror(client->failed));
 }
 

@@ -38,7 +38,8 @@ static void take(cJSON *places, const cJSON *answer)
 	(void)cJSON_AddBoolToObject(place, "ok", cJSON_IsObject(document));
 	if (!cJSON_IsObject(document)) {
 		(void)cJSON_AddStringToObject(
-		    place, "error", json_string(answer, "error", "its answer cannot be read"));
+		    place, "error",
+		    json_string(answer, "error", "the member's answer cannot be read"));
 		cJSON_Delete(document);
 		return;
 	}

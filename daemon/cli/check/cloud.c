@@ -45,7 +45,7 @@ static const struct cloud {
     {"Alibaba Cloud",
      {{FIRMWARE_VENDOR, "Alibaba Cloud"}, {FIRMWARE_PRODUCT, "Alibaba Cloud"}},
      {"aliyun"},
-     "add the agent ocf:heartbeat:aliyun-vpc-move-ip, or make it an HaVip of all nodes"},
+     "add the agent ocf:heartbeat:aliyun-vpc-move-ip, or make the address an HaVip of all nodes"},
     {"Hetzner",
      {{FIRMWARE_VENDOR, "Hetzner"}},
      {"hcloud", "hetzner", "FloatingIP"},
@@ -58,7 +58,7 @@ static const struct cloud {
     {"OpenStack",
      {{FIRMWARE_PRODUCT, "OpenStack"}, {FIRMWARE_ASSET_TAG, "OpenStack"}},
      {"openstack-virtual-ip", "openstack-floating-ip"},
-     "make it an allowed address pair of every node's port, or add the agent "
+     "make the address an allowed address pair of every node's port, or add the agent "
      "ocf:heartbeat:openstack-virtual-ip"},
 };
 
@@ -99,8 +99,8 @@ static void check_role(struct check *check, const struct cloud *cloud, uint8_t i
 		means = tells_cloud(cloud, resource) ? resource : means;
 	}
 	if (has_address && means != NULL)
-		check_ok(check, row.text, "%s learns of its owner through resource %s", cloud->name,
-		         means->name);
+		check_ok(check, row.text, "%s learns of the role's owner through resource %s",
+		         cloud->name, means->name);
 	else if (has_address)
 		check_warning(
 		    check, row.text,

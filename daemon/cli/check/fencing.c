@@ -63,8 +63,8 @@ static enum code probe_lifetime(const struct config *config, bool daemon_runs, s
 		                "addresses expire in the kernel unless their lease is renewed");
 	else
 		(void)error_set(text, CODE_OK,
-		                "none: the kernel counts whole seconds, and lease + release is %s, "
-		                "less than 2s",
+		                "none: the kernel counts address lifetimes in whole seconds, and "
+		                "lease + release is %s, less than 2s",
 		                span_string(span_plus(timing->lease, timing->release)).text);
 	return CODE_OK;
 }
@@ -110,8 +110,9 @@ static void check_fallback(struct check *check)
 		const cJSON *one = json_get(found, name);
 
 		if (one == NULL)
-			check_unknown(check, name,
-			              "only a running daemon can tell whether it works here");
+			check_unknown(
+			    check, name,
+			    "only a running daemon can tell whether this protection works here");
 		else
 			(json_is(one, "failed") ? check_warning : check_ok)(
 			    check, name, "%s: %s", json_string(one, "state", "?"),
@@ -297,7 +298,8 @@ static void read_device(const struct config_fence *fence, const struct reader *r
 	if (option_add(&as.options, "is_off", command, &error) == CODE_OK)
 		run_agent(&as, (struct agent_order){.purpose = FENCE_TO_ASK}, answer);
 	else
-		*answer = (struct reply){.result.text = "the command that reads it is too long"};
+		*answer = (struct reply){
+		    .result.text = "the command that reads the disk's reservation is too long"};
 }
 
 static bool is_reserved(const struct config_fence *fence, const struct reader *reader,
@@ -388,10 +390,10 @@ static void check_fabric(struct check *check, const struct config_fence *fence)
 	if (config->setup.is_pair)
 		problem = "two nodes without a third vote need a power fence agent; add a witness";
 	else if (fences_for_status(config, fence->member) == fence)
-		problem = "its status proves nothing; remove early_status";
+		problem = "the agent's status proves nothing; remove early_status";
 	else if (!has_fenced_role(&config->setup, fence->member))
-		problem =
-		    "it protects only roles with fence = before-takeover, and that node has none";
+		problem = "this agent protects only roles with fence = before-takeover, and that "
+		          "node has none";
 	if (problem != NULL) {
 		check_missing(check, row, "%s needs unfencing and does not power the node off: %s",
 		              fence_agent_name(fence), problem);

@@ -77,9 +77,10 @@ static void check_right(struct check *check, enum right right, enum need need)
 		const char *fine;
 		const char *cost;
 	} rows[RIGHTS] = {
-	    [RIGHT_ADDRESSES] = {"addresses", "can be added, removed and announced",
+	    [RIGHT_ADDRESSES] = {"addresses",
+	                         "virtual addresses can be added, removed and announced",
 	                         "this node cannot have virtual addresses"},
-	    [RIGHT_GATE] = {"packet gate", "can be loaded into the kernel",
+	    [RIGHT_GATE] = {"packet gate", "the gate can be loaded into the kernel",
 	                    "no address is silenced when the daemon hangs or dies"},
 	    [RIGHT_URGENCY] = {"real-time",
 	                       "the guard can have real-time priority and locked memory",
@@ -245,7 +246,7 @@ void check_find_daemon(struct check *check)
 void check_daemon(struct check *check)
 {
 	if (check->lock.code == CODE_DENIED)
-		check_warning(check, "daemon", "cannot tell whether it runs: %s; %s",
+		check_warning(check, "daemon", "cannot tell whether the daemon runs: %s; %s",
 		              check->lock.text, platform_elevation_advice());
 	else if (check->guard != 0)
 		check_ok(check, "daemon", "running: %s", check->lock.text);
@@ -407,7 +408,8 @@ void check_clock(struct check *check)
 	struct error error;
 
 	if (platform_check_clock(&error) == CODE_OK)
-		check_ok(check, "clock", "no time daemon is known to change its rate too much");
+		check_ok(check, "clock",
+		         "no time daemon is known to change the clock's rate too much");
 	else
 		check_warning(check, "clock", "%s", error.text);
 }
@@ -480,9 +482,9 @@ void check_unfinished_role(struct check *check)
 		while (uv_fs_scandir_next(&request, &entry) == 0)
 			if (strncmp(entry.name, prefix, strlen(prefix)) == 0)
 				check_warning(check, "add-role",
-				              "the command has not finished, so its service may be "
-				              "stopped and may not start with this host: repeat "
-				              "the command; if the role exists, or you have "
+				              "`config add-role` has not finished, so its service "
+				              "may be stopped and may not start with this host: "
+				              "repeat the command; if the role exists, or you have "
 				              "restored the service by hand, remove %s",
 				              entry.name);
 	uv_fs_req_cleanup(&request);
@@ -491,8 +493,8 @@ void check_unfinished_role(struct check *check)
 void check_digest_key(struct check *check)
 {
 	if (check->config->setup.member_count > 1 && config_lacks_digest_key(check->config))
-		check_unknown(
-		    check, "digest_key",
-		    "it is not set, so members do not notice if their arguments, variables or "
-		    "parameters differ: set it in [cluster] to what `openssl rand -hex 16` prints");
+		check_unknown(check, "digest_key",
+		              "digest_key is not set, so members do not notice if their arguments, "
+		              "variables or parameters differ: set it in [cluster] to what "
+		              "`openssl rand -hex 16` prints");
 }

@@ -228,8 +228,8 @@ static void check_subinterface(struct check *check, struct network *network,
 	}
 	if (!resource->mac_is_virtual)
 		return;
-	check_ok(check, resource->name, "its MAC address is %02x:%02x:%02x:%02x:%02x:%02x", mac[0],
-	         mac[1], mac[2], mac[3], mac[4], mac[5]);
+	check_ok(check, resource->name, "the virtual MAC address is %02x:%02x:%02x:%02x:%02x:%02x",
+	         mac[0], mac[1], mac[2], mac[3], mac[4], mac[5]);
 }
 
 /* Checks that the address can be announced and reached. An interface can be configured to ignore
@@ -243,7 +243,7 @@ static void check_arp(struct check *check, struct network *network,
 
 	if (network_can_announce(network, &address, &error) != CODE_OK)
 		check_warning(check, resource->name,
-		              "neighbours may miss a move of its address: %s", error.text);
+		              "neighbours may miss a move of the virtual address: %s", error.text);
 	if (connections_can_reset(address.address.family, &error) != CODE_OK)
 		check_warning(
 		    check, resource->name, "waiting clients do not notice a planned move%s: %s",
@@ -299,8 +299,8 @@ static void check_tracked(struct check *check, struct network *network,
 		return;
 	if (track->count == 0 && index != 0 && network_hides_uplink(network, index, &link))
 		check_warning(check, resource->name,
-		              "bridge %s keeps its carrier, and this node the role, if its uplink "
-		              "fails; name the uplink, probably by track = %s",
+		              "bridge %s keeps its carrier if its uplink fails, so this node would "
+		              "keep the role; track the uplink, probably by track = %s",
 		              resource->interface, link.interface);
 	for (uint8_t i = 0; i < track->count; i++) {
 		const enum link_state state = network_link(network, track->names[i], &link);

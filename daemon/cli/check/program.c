@@ -546,7 +546,8 @@ static void check_interpreter(struct check_subject *on, const char *path, char *
 	struct error error;
 
 	if (strchr(header, '\r') != NULL) {
-		subject_miss(on, "script", path, "it has Windows line endings: run dos2unix");
+		subject_miss(on, "script", path,
+		             "the script has Windows line endings: run dos2unix");
 		return;
 	}
 	if (*rest != '\0')
@@ -562,7 +563,7 @@ static void check_interpreter(struct check_subject *on, const char *path, char *
 		subject_find(on, "interpreter", program);
 	if (platform_may_use(on->user, path, USE_READ, &error) == CODE_OK)
 		return;
-	(void)error_set(&error, error.code, "its interpreter cannot read it");
+	(void)error_set(&error, error.code, "the script's interpreter cannot read it");
 	subject_refuse(on, "script", path, USE_READ, &error);
 }
 
@@ -578,7 +579,7 @@ static void check_header(struct check_subject *on, const struct file_info *file_
 		check_interpreter(on, file_info->path, header);
 	else if (!platform_is_program(file_info->path, header))
 		subject_miss(on, "script", file_info->path,
-		             "it has no #! line with an interpreter, so it cannot be run");
+		             "the script has no #! line with an interpreter, so it cannot be run");
 }
 
 /* A script may handle its errors in another way, so the status does not repeat this warning. A

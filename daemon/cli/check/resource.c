@@ -345,7 +345,8 @@ static void check_server(struct check *check, const struct config_resource *conf
 	dns_server_text(server, text);
 	if (name->tsig_key != NULL &&
 	    platform_may_use(NULL, name->tsig_key, USE_READ, &error) != CODE_OK) {
-		check_unknown(check, row, "not asked: tsig_key %s: %s", name->tsig_key, error.text);
+		check_unknown(check, row, "the name server was not asked: tsig_key %s: %s",
+		              name->tsig_key, error.text);
 		return;
 	}
 	const enum code code = dns_ask(name, server, &found, &error);

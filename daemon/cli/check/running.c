@@ -164,7 +164,8 @@ void check_as_daemon(struct check *check)
 	repeat_check_of_daemon(check);
 	answer = ask_daemon(check, "checking");
 	if (answer == NULL || json_is(answer, "running"))
-		check_unknown(check, "daemon", "it has not finished its own check of this host");
+		check_unknown(check, "daemon",
+		              "the daemon has not finished its own check of this host");
 	else
 		cJSON_ArrayForEach(finding, json_get(answer, "missing"))
 		    add_lack_of_daemon(check, cJSON_IsString(finding) ? finding->valuestring : "");
@@ -364,7 +365,9 @@ static void check_access_of_service(struct check *check, uint8_t witness)
 	const char *health = cJSON_GetStringValue(json_get(state, "health"));
 
 	if (health == NULL)
-		check_unknown(check, what, "`failoverd witness init %s` tries it as the service",
+		check_unknown(check, what,
+		              "`failoverd witness init %s` tests access to the witness with the "
+		              "service's account",
 		              name);
 	else if (strcmp(health, "good") == 0)
 		check_ok(check, what, "the daemon can use %s", name);

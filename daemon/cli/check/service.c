@@ -292,7 +292,7 @@ static void check_permission(struct check *check, const struct config_resource *
 	(void)snprintf(what, sizeof what, "%s permission", resource->name);
 	const enum code code = ask_permission(resource, &error);
 	if (code == CODE_OK)
-		check_ok(check, what, "its user may start and stop it");
+		check_ok(check, what, "the resource's user may start and stop the unit");
 	else if (code == CODE_DENIED)
 		check_missing(check, what, "%s", error.text);
 	if (code != CODE_UNSUPPORTED)
@@ -392,7 +392,7 @@ static void compare_timeouts(struct check *check, const struct config_resource *
  * and reports nothing if the manager does not answer. */
 static void check_timeouts(struct check *check, const struct config_resource *config)
 {
-	static const char remove_key[] = "remove it to use the unit's own";
+	static const char remove_key[] = "remove that key to use the unit's own timeout";
 	struct service_view unit, own;
 	if (!look_up_unit(config->unit, &unit))
 		return;
@@ -580,17 +580,18 @@ void check_stop_time(struct check *check, const struct config_resource *resource
 	span_text(span_ms(time.longest.ns / 1000000 + 1), longest);
 	if (!time.is_known)
 		check_ok(check, row.text,
-		         "not measured since this host booted; it should take at most half "
-		         "of release (%s)",
+		         "the stop time was not measured since this host booted; it should take at "
+		         "most half of release (%s)",
 		         release);
 	else if (stop_time_is_long(&time, timing))
 		check_warning(check, row.text,
-		              "took up to %s, more than half of release (%s): after a lost lease "
-		              "another node may start it before it is down; set a longer release, "
-		              "or escalate, watchdog or fence",
+		              "the stop took up to %s, more than half of release (%s): after a "
+		              "lost lease another node may start it before it is down; set a "
+		              "longer release, or escalate, watchdog or fence",
 		              longest, release);
 	else
-		check_ok(check, row.text, "took up to %s; release is %s", longest, release);
+		check_ok(check, row.text, "the stop took up to %s; release is %s", longest,
+		         release);
 }
 
 void check_overlap(struct check *check, const struct config_resource *resource)

@@ -306,7 +306,9 @@ void check_short_lease(struct check *check)
 	if (check->config->setup.timing.lease.ns >= span_ms(REALTIME_SHORT_LEASE_MS).ns)
 		return;
 	if (latency_probe(&error) == CODE_OK)
-		check_ok(check, "latency", "an owner can keep processors from deep sleep");
+		check_ok(check, "latency",
+		         "an owner can keep its processors out of deep sleep states, which delay "
+		         "heartbeats");
 	else
 		check_warning(check, "latency", "%s", error.text);
 	status = check_ask_status(check);

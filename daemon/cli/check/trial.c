@@ -147,7 +147,8 @@ static enum code run(const struct check_subject *on, const struct config_resourc
 	if (on->check->trials.ns >= span_ms(ALL_MS).ns)
 		return error_set(error, CODE_TIMEOUT, "not run: other commands took too long");
 	if (!subject_can_act(on))
-		return error_set(error, CODE_DENIED, "not run: this check cannot become its user");
+		return error_set(error, CODE_DENIED,
+		                 "not run: this check cannot switch to the command's user");
 	if (on->user == NULL && platform_self(&self, NULL) == CODE_OK)
 		context.self = &self;
 	task_call_fill(&call, &resource, event, command, on->user);
@@ -179,7 +180,7 @@ static void subject_try(struct check_subject *on, const struct config_resource *
 	 * resource from coming up is still tried. */
 	const bool is_busy = strcmp(event, "status") == 0 ? !check_is_down(check, resource) : is_up;
 	if (is_busy && (check->is_periodic || check_is_file_in_use(check)))
-		check_ok(on->check, row, "the daemon runs it here");
+		check_ok(on->check, row, "the daemon already runs this command here");
 	else if (run(on, resource, event, command, limit, &result, &error) != CODE_OK)
 		check_unknown(on->check, row, "%s", error.text);
 	else
@@ -276,9 +277,11 @@ static void report_detection_time(struct check *check, const struct config_resou
 	(void)snprintf(row, sizeof row, "%s probes", resource->name);
 	span_text(limit, time);
 	if (!probe_is_of_node(resource))
-		check_ok(check, row, "a resource that does not answer has failed within %s", time);
+		check_ok(check, row,
+		         "a resource that does not answer its probes counts as failed within %s",
+		         time);
 	else
-		check_ok(check, row, "without an answer, this node %s within %s",
+		check_ok(check, row, "if a probe gets no answer, this node %s within %s",
 		         resource->probe_weight > 0 ? "has a penalty" : "is barred", time);
 }
 
@@ -430,7 +433,7 @@ static void try_command(struct check *check, const char *what, const struct conf
 	if (run_once(match, &content))
 		report(check, what, &content);
 	else
-		check_unknown(check, what, "no process could be created to try it");
+		check_unknown(check, what, "no process could be created to try the command");
 }
 
 static void check_files(struct check *check, const char *what, const struct config_match *match)

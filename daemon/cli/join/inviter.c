@@ -384,7 +384,8 @@ enum code inviter_open(struct inviter **inviter, const struct inviter_settings *
 {
 	struct inviter *made = calloc(1, sizeof *made);
 	if (made == NULL)
-		return error_set(error, CODE_SYSTEM, "no memory for guests");
+		return error_set(error, CODE_SYSTEM,
+		                 "no memory for the connections of joining hosts");
 	made->settings = *settings;
 	made->until = instant_plus(platform_now(), settings->limit);
 	made->connect_at = INSTANT_PAST;

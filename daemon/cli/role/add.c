@@ -226,8 +226,8 @@ static bool find_members(struct addition *addition, const cJSON *status)
 
 		if (member->is_left_out && is_node)
 			is_ready = fail(addition,
-			                "%s is left out, so it cannot be a node of the "
-			                "role: choose the nodes with --nodes",
+			                "%s is excluded by --without, so it cannot be a node of "
+			                "the role: choose the nodes with --nodes",
 			                member->name);
 		else if (!member->is_left_out && !member->is_up)
 			is_ready =
@@ -332,7 +332,7 @@ static bool check_files_and_address(struct addition *addition)
 
 static bool compose(struct addition *addition)
 {
-	struct error error = {.text = "there is no memory for the sections"};
+	struct error error = {.text = "there is no memory for the new configuration sections"};
 
 	new_role_print(&addition->role, &addition->sections);
 	if (addition->sections.has_failed ||
@@ -471,7 +471,7 @@ static bool carry_out(struct addition *addition)
 	/* Before undoing the change, have each node confirm that it no longer runs the role,
 	 * because the undo starts the service where it ran before. */
 	if (addition->may_have_switched &&
-	    !tell_nodes(addition, "disown", "it may still run the role", true)) {
+	    !tell_nodes(addition, "disown", "that node may still run the role", true)) {
 		addition->is_changed = true;
 		return fail(
 		    addition,

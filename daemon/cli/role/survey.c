@@ -195,8 +195,9 @@ static void inspect_address(struct survey *survey, const struct address *address
 		json_sentence(survey->problems, "cannot find out whether %s is free: %s", text.text,
 		              error.text);
 	} else if (code == CODE_OK) {
-		(void)error_set(&error, CODE_EXISTS, "%s is in use: %s; choose a free address",
-		                text.text, is_here ? "this node has it" : "a host answers at it");
+		(void)error_set(
+		    &error, CODE_EXISTS, "%s is in use: %s; choose a free address", text.text,
+		    is_here ? "this node has that address" : "a host answers at that address");
 		json_text(survey->answer, "taken", error.text, true);
 	}
 }

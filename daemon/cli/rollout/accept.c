@@ -41,7 +41,7 @@ static void accepted(void *context, const char *words)
 
 	(void)printf("Connected. %s must show the words %s\n", accepting->sender, words);
 	(void)fflush(stdout);
-	if (prompt_confirm("Does it show them?"))
+	if (prompt_confirm("Does the other host show these words?"))
 		return;
 	(void)command_fail(accepting->options,
 	                   "the words were not confirmed; someone else may have the token: stop "

@@ -23,11 +23,13 @@
 #include "daemon/state/versions.h"
 
 static const struct cli_option replaces_option = {
-    .name = "--replaces", .value = "DIGEST", .help = "refuse if this host has another file"};
+    .name = "--replaces",
+    .value = "DIGEST",
+    .help = "refuse unless the current file has this digest"};
 static const struct cli_option new_service_option = {
     .name = "--new-service", .value = "RESOURCE", .help = "print the warnings about this resource"};
 static const struct cli_option unfixed_option = {
-    .name = "--unfixed", .help = "accept that the host still starts that service"};
+    .name = "--unfixed", .help = "allow the host itself to still start the new service"};
 
 /* --- retired keys */
 

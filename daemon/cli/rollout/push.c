@@ -229,7 +229,7 @@ static enum exit_code stage_all(struct push *push)
 	if (push->edit != NULL) /* the calling command reports the result */
 		return is_accepted ? EXIT_DONE : EXIT_REFUSED;
 	if (is_accepted)
-		(void)printf("every member accepts it; nothing was changed\n");
+		(void)printf("every member accepts the new file; nothing was changed\n");
 	else
 		(void)fputs("failoverd: config: nothing was changed on any member; leave out one "
 		            "that is down with --without\n",

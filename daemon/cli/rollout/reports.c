@@ -176,7 +176,8 @@ void report_print_not_up(const cJSON *status, const char *name, const cJSON *ans
 		              json_string(role, "owner", "?"),
 		              json_string(resource, "detail", json_string(resource, "state", "?")));
 	else
-		(void)fputs(role == NULL ? "the daemon here does not report it" : "no node runs it",
+		(void)fputs(role == NULL ? "the daemon here does not report the role"
+		                         : "no node runs it",
 		            stderr);
 	cJSON_ArrayForEach(member, json_get(answers, "members"))
 	{

@@ -273,8 +273,8 @@ static bool exchange(struct push_session *session, struct peer *peer, cJSON *ste
 	inviter_dismiss(session->inviter, peer->name);
 	peer->is_connected = false;
 	(void)fprintf(stderr, "%s: %s\n", peer->name,
-	              session->is_late ? "it did not answer in time; see --timeout"
-	                               : "it is not connected any more");
+	              session->is_late ? "the member did not answer in time; see --timeout"
+	                               : "the member is not connected any more");
 	return false;
 }
 

@@ -229,7 +229,7 @@ enum target_answer target_switch(const struct target_context *context, struct ta
 	    !wait_until_used(context, target))
 		answer = TARGET_FAILED;
 	if (answer == TARGET_DONE && context->is_back && context->replaces != NULL)
-		(void)printf("%s: has gone back\n", target->name);
+		(void)printf("%s: has gone back to the previous configuration\n", target->name);
 	else if (answer == TARGET_DONE)
 		(void)printf("%s: %s\n", target->name,
 		             target->state == TARGET_SWITCHED

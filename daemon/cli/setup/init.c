@@ -52,8 +52,9 @@ static enum code ask_for_role(const struct options *options, struct answers_of_i
 	code = get(option_text(options, &interface_option), "Its network interface", interface,
 	           answer_is_interface, answers->interface, error);
 	if (code == CODE_OK)
-		code = get(option_text(options, &role_option), "Name of the role that has it",
-		           "web", answer_is_name, answers->role, error);
+		code = get(option_text(options, &role_option),
+		           "Name of the role that has this address", "web", answer_is_name,
+		           answers->role, error);
 	return code;
 }
 
@@ -70,8 +71,8 @@ static enum code ask(const struct options *options, struct answers_of_init *answ
 		           answer_is_name, answers->name, error);
 	if (code == CODE_OK)
 		code = get(option_text(options, &address_option),
-		           "Address at which the others reach it", address, answer_is_addresses,
-		           answers->addresses, error);
+		           "Address at which the others reach this host", address,
+		           answer_is_addresses, answers->addresses, error);
 	if (code == CODE_OK)
 		code = get(option_text(options, &members_option),
 		           "Number of hosts, witnesses included", "3", answer_is_members,

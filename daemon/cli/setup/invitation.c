@@ -35,7 +35,8 @@ enum code compose_check(const struct join_guest *guest, struct error *error)
 	char name[NAME_BYTES];
 	if (!are_known(guest->addresses, guest->address_count) ||
 	    !are_known(guest->listen, guest->listen_count))
-		return error_set(error, CODE_INVALID, "an address of an unknown kind");
+		return error_set(error, CODE_INVALID,
+		                 "the joining host sent an address of an unknown kind");
 	return value_identifier(guest->name, name, error);
 }
 
@@ -196,7 +197,7 @@ static const char *complete(void *context, const struct inviter_guests *guests, 
 	}
 	if (write_file(waiting->invitation, guests, &waiting->text) != CODE_OK)
 		return NULL;
-	(void)puts("Waiting until the other hosts have stored it");
+	(void)puts("Waiting until the other hosts have stored the configuration");
 	(void)fflush(stdout);
 	*length = waiting->text.length;
 	return waiting->text.text;

@@ -31,7 +31,7 @@ static void accepted(void *context, const char *words)
 {
 	struct joining *joining = context;
 	(void)printf("Accepted. The other host must show the words %s\n", words);
-	if (!prompt_confirm("Does it show them?")) {
+	if (!prompt_confirm("Does the other host show these words?")) {
 		(void)fputs("failoverd: join: not confirmed; someone else may have the token: stop "
 		            "the command that printed it, and try again\n",
 		            stderr);

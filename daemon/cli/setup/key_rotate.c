@@ -150,8 +150,11 @@ static void print_next(const struct rotation *rotation, const char *what)
 {
 	(void)puts(what);
 	if (!pushes(rotation->options))
-		(void)printf("\nSend it to all members, then take the next step:\n\n"
-		             "    %s\n    failoverd key rotate\n",
+		(void)printf("\n"
+		             "Send the configuration to all members, then take the next step:\n"
+		             "\n"
+		             "    %s\n"
+		             "    failoverd key rotate\n",
 		             config_push_example());
 }
 
@@ -209,7 +212,7 @@ static enum exit_code settle(const struct rotation *rotation, const char *old)
 	if (edit(rotation, both, rotation->own_key, &error) != CODE_OK)
 		return fail(&error);
 	print_next(rotation, "Step 2 of 3: this host signs with the new key, and the configuration "
-	                     "lists only that.");
+	                     "lists only that key.");
 	return EXIT_DONE;
 }
 
