@@ -75,7 +75,9 @@ static enum code check_items(const cJSON *json, const cJSON *items[FIELDS], stru
 			                 fields[i].expected);
 		items[i] = item;
 	}
-	return items[0] != NULL ? CODE_OK : error_set(error, CODE_INVALID, "there is no \"verb\"");
+	return items[0] != NULL
+	           ? CODE_OK
+	           : error_set(error, CODE_INVALID, "there is no \"verb\" in the request");
 }
 
 static void store_items(const cJSON *const items[FIELDS], struct control_request *request)
@@ -120,11 +122,13 @@ enum code request_parse(const char *line, size_t length, struct control_request 
 	enum code code;
 
 	if (memchr(line, '\0', length) != NULL)
-		return error_set(error, CODE_INVALID, "not a line of JSON: it has a zero byte");
+		return error_set(error, CODE_INVALID,
+		                 "the request is not a line of JSON: it has a zero byte");
 	cJSON *json = cJSON_ParseWithLengthOpts(line, length, &end, false);
 
 	if (!cJSON_IsObject(json))
-		code = error_set(error, CODE_INVALID, "not a line of JSON; expected an object");
+		code = error_set(error, CODE_INVALID,
+		                 "the request is not a line of JSON; expected an object");
 	else if (!is_blank(end, line + length))
 		code = error_set(error, CODE_INVALID, "there is extra text after the JSON object");
 	else

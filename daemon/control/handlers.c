@@ -119,7 +119,7 @@ uint16_t call_members(const struct call *call)
 		list += length + (list[length] == ',');
 	}
 	if (found == 0)
-		control_refuse(call->client, "there are no \"members\"");
+		control_refuse(call->client, "there are no \"members\" in the request");
 	return found;
 }
 
@@ -245,9 +245,10 @@ enum { USER_BYTES = 64, USER_SHOWN = 12, UTC_MINUTE_BYTES = 16 };
 
 /* Why a quorum cannot be forced. A reason that concerns a member follows the member's name. */
 static const char *const refusals[FORCE_VERDICTS] = {
-    [FORCE_EXHAUSTED] = "the generations are used up: see A STOLEN KEY in failoverd-protocol(7)",
-    [FORCE_NOT_NODE] = "run it on a node that has a vote in the configuration",
-    [FORCE_WITHOUT_SELF] = "run it on one of the new voters",
+    [FORCE_EXHAUSTED] =
+	"the generations of the voter set are used up: see A STOLEN KEY in failoverd-protocol(7)",
+    [FORCE_NOT_NODE] = "run force-quorum on a node that has a vote in the configuration",
+    [FORCE_WITHOUT_SELF] = "run force-quorum on one of the new voters",
     [FORCE_HAS_QUORUM] = "there is a quorum: change `votes` in the configuration instead",
     [FORCE_PASSIVE] = "is a passive witness, which cannot be forced; it gets its vote back later",
     [FORCE_UNREACHABLE] = "is not reachable: name only reachable members",
@@ -388,8 +389,9 @@ void handle_force_quorum(const struct call *call)
 	if (event.as.force.voters == 0 || !make_reason(call->client, call->request->reason, reason))
 		return;
 	if (plan.verdict == FORCE_IF_OFF && !call->request->others_are_off) {
-		control_refuse(call->client,
-		               "this is safe only if the others are off: --others-are-off");
+		control_refuse(
+		    call->client,
+		    "forcing this quorum is safe only if the others are off: --others-are-off");
 		return;
 	}
 	member_view_membership(call->daemon->member, platform_now(), &view);

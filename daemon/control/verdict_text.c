@@ -83,7 +83,7 @@ static const char *const refused[VERDICTS] = {
 	"change; bring the voters back, or shut down the daemon of {target} to stop {role}",
     [VERDICT_FAILED] = "{name} did not come up again on {target}: {why}",
     [VERDICT_NOT_UP] = "{name} is not up on {target}; see `failoverd status {role}`",
-    [VERDICT_UNSUPPORTED] = "{name} does not support this on {target}",
+    [VERDICT_UNSUPPORTED] = "{name} does not support this command on {target}",
     [VERDICT_DATA_UNSEEN] = "nothing was changed: {target} may have data of {role}, but it is "
 			    "unreachable, has a different configuration, or its copy is broken. "
 			    "Fix that, or overrule its data with --accept-data-loss",
@@ -111,7 +111,7 @@ static const char *const not_reloaded[VERDICTS] = {
 };
 
 static const char *const not_seeded[VERDICTS] = {
-    [VERDICT_FAILED] = "the driver on {target} cannot make its copy the data of {role}",
+    [VERDICT_FAILED] = "the driver on {target} cannot make its copy the initial data of {role}",
     [VERDICT_MISMATCH] = "{role} has no replicated data in the configuration of {target}",
     [VERDICT_SUPERSEDED] = "nothing was changed: {role} has gained an owner or a current copy in "
 			   "the meantime; see `failoverd status {role}`",

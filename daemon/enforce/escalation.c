@@ -49,7 +49,7 @@ const char *escalation_objection(const struct stuck_role *role)
 	    {role->is_disarmed, "the cluster is in maintenance"},
 	    {!role->is_wanted, "the role is to be stopped, not taken over"},
 	    {!role->has_other_node, "no other node is ready for the role"},
-	    {!role->has_vote_to_spare, "the others would lose quorum"},
+	    {!role->has_vote_to_spare, "the other members would lose quorum"},
 	    {role->was_rebooted, "this host was rebooted less than an hour ago"},
 	    {!role->fences && role->lease_left.ns <= role->reboot_limit.ns,
 	     "a reboot can take longer than the lease, and the role is not fenced"},

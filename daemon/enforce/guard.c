@@ -413,7 +413,8 @@ static void start_reload(struct guard *guard)
 	guard->owes_reload = false;
 	if (guard->reload_argv == NULL)
 		log_event(guard->log, EVENT_ID_GUARD, LEVEL_INFO,
-		          "guard: SIGHUP: nothing to reload: the files are watched");
+		          "guard: SIGHUP: nothing to reload: changes of the configuration files "
+		          "are noticed automatically");
 	else if (guard_channel_start_installed(guard->reload_argv, &pid, &error) == CODE_OK)
 		log_event(guard->log, EVENT_ID_GUARD, LEVEL_INFO,
 		          "guard: SIGHUP: running `failoverd reload`");
@@ -454,7 +455,7 @@ static bool may_kill(void *context, const struct ledger_entry *entry)
 	if (!guard->has_refused)
 		log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR,
 		          "guard: resource %s: not killing what the ledger names: the daemon did "
-		          "not start it",
+		          "not start that process",
 		          entry->resource);
 	guard->has_refused = true;
 	return false;

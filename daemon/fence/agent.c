@@ -196,7 +196,8 @@ static enum code find_command(const struct config_fence *fence, const char *key,
 		           : error_set(error, CODE_NOT_FOUND, "%s: no program %s on this host", key,
 		                       command->words);
 	}
-	return error_set(error, CODE_INVALID, "`%s = COMMAND` is missing in its section", key);
+	return error_set(error, CODE_INVALID, "`%s = COMMAND` is missing in its [fence] section",
+	                 key);
 }
 
 /* An agent reports "off" with exit status 2. Ordinary programs use that for errors, so a command
@@ -539,13 +540,15 @@ static void judge_status(struct agent *agent, int status)
 	const char *word = agent->commands.word;
 	const bool only_asks = agent->order.purpose != FENCE_TO_SWITCH;
 	if (status == agent->commands.says_off && !dialect_has_proof(agent->order.method)) {
-		finish(agent, false, "status: off, but this agent's status is not proof");
+		finish(agent, false,
+		       "status: off, but this agent's status is not proof that the node is off");
 		return;
 	}
 	if (status == agent->commands.says_off &&
 	    (word == NULL || strcmp(agent->last_line, word) == 0)) {
 		if (agent->order.purpose == FENCE_TO_UNFENCE)
-			finish(agent, true, "on: reported success, but its status is off");
+			finish(agent, true,
+			       "on: the agent reported success, but its status is off");
 		else if (only_asks)
 			finish(agent, true, "status: off");
 		else
@@ -558,7 +561,8 @@ static void judge_status(struct agent *agent, int status)
 	if (agent->is_on && only_asks)
 		snprintf(text, sizeof text, "status: on");
 	else if (status == agent->commands.says_on)
-		snprintf(text, sizeof text, "off: reported success, but its status is on");
+		snprintf(text, sizeof text,
+		         "off: the agent reported success, but its status is on");
 	else if (status == agent->commands.says_off)
 		snprintf(text, sizeof text, "status: its last line is not \"%s\"", word);
 	else

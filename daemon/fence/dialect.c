@@ -113,7 +113,7 @@ bool dialect_has_proof(enum fence_method method)
 const char *dialect_success(enum fence_method method, bool verify)
 {
 	if (method == FENCE_SBD)
-		return "reset, and msgwait has passed";
+		return "reset by sbd, and msgwait has passed";
 	if (method == FENCE_KDUMP)
 		return "crashed, and its crash kernel runs";
 	if (method == FENCE_FABRIC)

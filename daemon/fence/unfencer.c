@@ -243,7 +243,7 @@ static bool visit_fabric(struct unfencer *unfencer)
 	unfencer->has_fabric = true;
 	if (!unfencer->is_needed) {
 		unfencer->is_needed = true;
-		set_fenced(unfencer, "its agent has yet to run");
+		set_fenced(unfencer, "its fence agent has yet to run");
 		timer_set(unfencer->timer, (struct span){0});
 	}
 	if (!unfencer->is_unfenced || unfencer->covered != 0)
@@ -292,7 +292,7 @@ static void on_ended(void *context, const struct agent_result *ended)
 		unfencer->section++;
 		proceed(unfencer);
 	} else if (unfencer->purpose == FENCE_TO_ASK && result.is_off) {
-		set_fenced(unfencer, "its agent reports that it is cut off");
+		set_fenced(unfencer, "its fence agent reports that it is cut off");
 		/* Wait before unfencing: a machine that was paused together with its clock believes
 		 * for this long that its leases are valid. */
 		end_attempt(unfencer,
@@ -336,7 +336,8 @@ void unfencer_update(struct unfencer *unfencer)
 	unfencer->covered &= unfencer->waiting;
 	if (obstacle != unfencer->obstacle) {
 		unfencer->obstacle = obstacle;
-		set_fenced(unfencer, obstacle != NULL ? obstacle : "its agent has yet to run");
+		set_fenced(unfencer,
+		           obstacle != NULL ? obstacle : "its fence agent has yet to run");
 		end_attempt(unfencer, obstacle != NULL ? INSTANT_NEVER : INSTANT_PAST);
 	} else if (unfit_roles(unfencer) != unfencer->unfit) {
 		timer_set(unfencer->timer, (struct span){0});

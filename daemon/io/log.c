@@ -213,7 +213,7 @@ static enum code open_log(struct log **log, int fd, enum log_level threshold, bo
 		uv_cond_destroy(&made->changed);
 		uv_mutex_destroy(&made->mutex);
 		free(made);
-		return error_set(error, CODE_SYSTEM, "log: start the writer: %s",
+		return error_set(error, CODE_SYSTEM, "log: cannot start the writer thread: %s",
 		                 uv_strerror(failed));
 	}
 	*log = made;

@@ -93,7 +93,8 @@ static void close_queues(struct udp_socket *socket, size_t kept)
 
 static enum code refuse(int failed, struct error *error)
 {
-	return error_set(error, CODE_SYSTEM, "listen for datagrams: %s", uv_strerror(failed));
+	return error_set(error, CODE_SYSTEM, "cannot listen for datagrams: %s",
+	                 uv_strerror(failed));
 }
 
 /* Adds a queue handle that has no socket yet. Returns NULL on failure. */

@@ -164,7 +164,7 @@ static enum code end_worker(struct cleanup *cleanup, struct error *error)
 	log_close(log);
 	if (guard_host_end_orphan(&worker, NULL))
 		return CODE_OK;
-	struct error cause = {.text = "it does not exit"};
+	struct error cause = {.text = "the process does not exit"};
 	while (!guard_host_end_orphan(&worker, &cause))
 		if (!wait_again(end, PAUSE_MS))
 			return error_set(error, CODE_TIMEOUT,
@@ -250,7 +250,7 @@ static enum code end_all(struct cleanup *cleanup, struct error *error)
 	if (code == CODE_OK)
 		code = take_filter_down(cleanup, error);
 	if (code == CODE_OK && cleanup->done == 0)
-		(void)printf("nothing was left here\n");
+		(void)printf("nothing was left running here\n");
 	return code;
 }
 

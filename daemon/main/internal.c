@@ -25,13 +25,13 @@ static const struct cli_option server_option = {
     .name = "--server", .value = "LIST", .help = "name servers, as ADDRESS[:PORT],...; required"};
 static const struct cli_option ttl_option = {.name = "--ttl",
                                              .value = "TIME",
-                                             .help = "how long others may cache the record",
+                                             .help = "how long resolvers may cache the DNS record",
                                              .fallback = "30s",
                                              .check = option_check_span};
 static const struct cli_option tsig_key_option = {
-    .name = "--tsig-key", .value = "FILE", .help = "the key that signs updates"};
+    .name = "--tsig-key", .value = "FILE", .help = "the TSIG key that signs DNS updates"};
 static const struct cli_option keytab_option = {
-    .name = "--keytab", .value = "FILE", .help = "the Kerberos keytab that signs updates"};
+    .name = "--keytab", .value = "FILE", .help = "the Kerberos keytab that signs DNS updates"};
 
 /* --- unit */
 

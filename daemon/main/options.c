@@ -95,8 +95,10 @@ const struct cli_option option_key = {.name = "--key",
                                       .place = options_key_place};
 const struct cli_option option_state_dir = {
     .name = "--state-dir", .value = "DIR", .help = "persistent state", .place = state_place};
-const struct cli_option option_run_dir = {
-    .name = "--run-dir", .value = "DIR", .help = "control socket and lock", .place = run_place};
+const struct cli_option option_run_dir = {.name = "--run-dir",
+                                          .value = "DIR",
+                                          .help = "directory for the control socket and lock",
+                                          .place = run_place};
 const struct cli_option option_timeout = {.name = "--timeout",
                                           .value = "TIME",
                                           .help = "give up after this time",
@@ -117,7 +119,8 @@ const struct cli_option option_json = {.name = "--json",
                                        .help = "print JSON; see failoverd-status(5)"};
 const struct cli_option option_dry_run = {.name = "--dry-run",
                                           .help = "only print what would happen"};
-const struct cli_option option_wait = {.name = "--wait", .help = "wait until it is complete"};
+const struct cli_option option_wait = {.name = "--wait",
+                                       .help = "wait until the operation is complete"};
 const struct cli_option option_force = {.name = "--force",
                                         .help = "override a refusal that suggests this option"};
 

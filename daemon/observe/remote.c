@@ -135,7 +135,7 @@ static enum code check_peer(const struct remote *remote, uint8_t member, struct 
 		                 "it is unreachable, and its datagrams are refused (%s)",
 		                 refusal_advice(mismatch));
 	if (!peer.is_heard && peer.is_leaving)
-		return error_set(error, CODE_NOT_FOUND, "it was shut down");
+		return error_set(error, CODE_NOT_FOUND, "the member was shut down");
 	if (!peer.is_heard)
 		return error_set(error, CODE_NOT_FOUND,
 		                 "it is unreachable: is its daemon running, and the UDP "
@@ -309,7 +309,7 @@ static void take_piece(struct remote *remote, uint8_t member, const struct reply
 	    span_plus(span_ms(PAUSE_MS), span_times(fetch->round_trip, PATIENT_TRIPS));
 	if (piece->length == 0 || piece->edition == fetch->known) {
 		end(remote, fetch,
-		    piece->length == 0 ? "it has no such document" : "it is unchanged");
+		    piece->length == 0 ? "the member has no such document" : "it is unchanged");
 		return;
 	}
 	/* Ignore a late piece of an earlier edition, which the next edition has overtaken. */

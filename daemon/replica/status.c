@@ -247,7 +247,7 @@ enum code status_reader_end(struct status_reader *reader, struct error *error)
 	if (reader->error.code != CODE_OK)
 		return error_set(error, reader->error.code, "%s", reader->error.text);
 	if (reader->length > 0)
-		return error_set(error, CODE_INVALID, "did not end its last line");
+		return error_set(error, CODE_INVALID, "did not end its last line with a newline");
 	if (reader->status.state == COPY_UNKNOWN)
 		return error_set(error, CODE_NOT_FOUND, "printed no state");
 	return CODE_OK;

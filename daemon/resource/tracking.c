@@ -163,7 +163,8 @@ enum code tracking_output_path(const struct resource *resource, const char *what
 		code = file_make_directory(path, 0700, error);
 	if (code == CODE_OK)
 		code = output_path(run_dir, what, resource->config->name, path, error);
-	return code == CODE_OK ? CODE_OK : error_wrap(error, "cannot record what runs");
+	return code == CODE_OK ? CODE_OK
+	                       : error_wrap(error, "cannot record what runs on this host");
 }
 
 /* Removes a part's ledger entry first and its run record last, so that nothing is in the ledger
@@ -196,10 +197,10 @@ enum code tracking_find(const struct resource *resource, const char *what,
 	bool is_same = run_record->epoch == resource->epoch &&
 	               strcmp(run_record->role, resource->role) == 0 &&
 	               memcmp(&run_record->boot, &context->boot, sizeof context->boot) == 0;
-	return is_same
-	           ? CODE_OK
-	           : error_set(error, CODE_NOT_FOUND, "resource %s: nothing is left of epoch %llu",
-	                       resource->config->name, (unsigned long long)resource->epoch);
+	return is_same ? CODE_OK
+	               : error_set(error, CODE_NOT_FOUND,
+	                           "resource %s: nothing is left running from epoch %llu",
+	                           resource->config->name, (unsigned long long)resource->epoch);
 }
 
 void tracking_observe(struct resource *resource, bool runs)

@@ -83,7 +83,7 @@ static void describe_address(const struct strays *strays, uint8_t resource,
 		               "configured by another program or by hand; remove it there (%s)",
 		               address, place->interface, role,
 		               hooks->is_silent(hooks->context, stray->role)
-		                   ? "the packet gate keeps it silent"
+		                   ? "the packet gate keeps the address silent"
 		                   : "both this host and the owner may answer");
 }
 

@@ -115,7 +115,7 @@ const char *provenance_mismatch(const struct provenance *noted, const struct pro
 	if (present->serial > noted->serial)
 		return "the daemon has written a newer state to this directory";
 	if (is_another_file(noted->serial_file, present->serial_file))
-		return "the serial file beside it is a copy";
+		return "the serial file beside the state file is a copy";
 	if (differs(noted->machine.vm_generation, present->machine.vm_generation))
 		return "the generation id of this virtual machine has changed";
 	if (differs(noted->machine.system_uuid, present->machine.system_uuid))

@@ -83,7 +83,8 @@ static enum code decode_copy(const uint8_t *bytes, size_t length, struct state_o
 		return state_file_decode(found.slot.state, found.slot.length, owner, durable,
 		                         error);
 	if (length == SLOT_FILE_BYTES)
-		return error_set(error, CODE_DAMAGED, "damaged: neither of its slots is intact");
+		return error_set(error, CODE_DAMAGED,
+		                 "damaged: neither of the state file's slots is intact");
 	return state_file_decode(bytes, length, owner, durable, error);
 }
 
@@ -156,7 +157,7 @@ static enum store_origin judge_copy(const char *path, const struct copy *copy,
 
 	if (sign == NULL && copy->provenance.serial == 0 &&
 	    is_younger_than_its_content(path, present->state_file))
-		sign = "it was created long after its modification time";
+		sign = "the file was created long after its modification time";
 	if (sign != NULL) {
 		(void)error_set(text, CODE_INVALID, "%s: restored from a backup or copied: %s",
 		                path, sign);
@@ -474,7 +475,7 @@ enum code state_load(const struct state_source *source, struct durable *durable,
 	case STORE_FOUND:
 		if (why.code != CODE_OK)
 			log_write(source->log, LEVEL_WARNING,
-			          "%sstate: %s; the other one is intact, so nothing is lost",
+			          "%sstate: %s; the other slot is intact, so nothing is lost",
 			          source->head, why.text);
 		log_write(source->log, LEVEL_DEBUG, "%sstate: read, incarnation %" PRIu32,
 		          source->head, durable->incarnation);

@@ -310,7 +310,8 @@ static enum exit_code send_here(const struct options *options)
 	struct bundle bundle = {.options = options};
 
 	if (options->operand_count > 1)
-		return refuse_usage("a command needs a file to write to, not -");
+		return refuse_usage(
+		    "with a remote command, the bundle needs a file to write to, not -");
 	if (uv_guess_handle(1) == UV_TTY)
 		return refuse_usage("an archive is not written to a terminal");
 	tar_open_output(&bundle.tar);

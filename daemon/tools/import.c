@@ -96,7 +96,8 @@ static enum code add_line(struct included *out, const char *line, size_t length,
 {
 	if (length + 1 >= sizeof out->text - out->length)
 		return error_set(error, CODE_TOO_LARGE,
-		                 "more than %d bytes, counting the included files",
+		                 "the keepalived configuration has more than %d bytes, counting "
+		                 "the included files",
 		                 KEEPALIVED_BYTES);
 	memcpy(out->text + out->length, line, length);
 	out->length += length;

@@ -29,7 +29,7 @@ static const struct cli_option replay_until = {
 static const struct cli_option replay_step = {.name = "--step",
                                               .help = "wait for Enter after each decision"};
 static const struct cli_option replay_audit = {
-    .name = "--audit", .help = "only check the promises, and print the verdict"};
+    .name = "--audit", .help = "only check the guarantees, and print the verdict"};
 
 enum { NS_PER_MS = 1000000 };
 

@@ -73,11 +73,10 @@ static enum code check_identity(const struct store_place *place, struct error *e
 	const enum code code =
 	    file_read(identity_name, (uint8_t *)found, sizeof found - 1, &length, error);
 	if (code == CODE_NOT_FOUND)
-		return error_set(
-		    error, code,
-		    "it has no file %s: it is not mounted, or `failoverd witness init` "
-		    "was not run for it",
-		    identity_name);
+		return error_set(error, code,
+		                 "the directory has no file %s: it is not mounted, or `failoverd "
+		                 "witness init` was not run for it",
+		                 identity_name);
 	if (code != CODE_OK)
 		return code;
 	found[length] = '\0';
@@ -86,8 +85,8 @@ static enum code check_identity(const struct store_place *place, struct error *e
 	           ? CODE_OK
 	           : error_set(
 			 error, CODE_INVALID,
-			 "it has a different identity from `id` in the configuration: another "
-			 "directory is mounted there, or it belongs to another cluster");
+			 "the directory has a different identity from `id` in the configuration: "
+	                 "another directory is mounted there, or it belongs to another cluster");
 }
 
 static enum code enter(const struct store_place *place, struct error *error)

@@ -88,7 +88,7 @@ static enum code load_with_role(struct work *work, const struct config *config, 
 	const uint8_t r = setup_role_of(before, role);
 	return r < before->role_count && setup_role_lists(&before->roles[r], self)
 	           ? CODE_OK
-	           : error_set(error, CODE_NOT_FOUND, "it was not in any configuration");
+	           : error_set(error, CODE_NOT_FOUND, "the role was not in any configuration");
 }
 
 /* Adds the retired role to `config`, and leaves the configuration text that defines the role in
@@ -103,7 +103,8 @@ static enum code add_retired(struct config *config, struct work *work, const cha
 		return error->code;
 	return config_retire(config, &work->config, setup_role_of(&work->config.setup, role))
 	           ? CODE_OK
-	           : error_set(error, CODE_TOO_LARGE, "no room for another role");
+	           : error_set(error, CODE_TOO_LARGE,
+	                       "the configuration has no room for another role");
 }
 
 void retire_preview(struct config *config, const char *run_dir, uint64_t role)

@@ -342,7 +342,7 @@ static void describe(const struct match_run *run, const struct program_end *end,
 	else if (!has_exited || end->child.status != 0)
 		text_append(out, size, "the command %s", how);
 	else if (end->is_cut)
-		text_append(out, size, "the command prints more than %d KiB",
+		text_append(out, size, "the match's command prints more than %d KiB",
 		            PROGRAM_OUTPUT_BYTES / 1024);
 	content->state = out[0] == '\0' ? MATCH_READ : MATCH_UNREADABLE;
 }

@@ -176,10 +176,9 @@ static void add_peer(const struct status_health *health, const struct status_sou
 static void add_doubted(cJSON *problems, const struct member *member, struct instant now)
 {
 	if (membership_doubted(member, now) != 0 && !membership_has_quorum(member, now))
-		json_sentence(problems,
-		              "voters across NAT say that they have lost their state, and no "
-		              "majority confirms it: if they are clones, stop them; otherwise see "
-		              "`failoverd help force-quorum`");
+		json_sentence(problems, "voters across NAT say that they have lost their state, "
+		                        "and no majority confirms it: if they are clones, stop "
+		                        "them; otherwise see `failoverd help force-quorum`");
 }
 
 static void add_store(cJSON *problems, const struct member *member, struct instant now)

@@ -646,7 +646,8 @@ static const struct obstacle {
 	const char *expected;
 } obstacles[] = {
     {"arp_ignore", IPV4_DEVCONF_ARP_IGNORE, 8, 8, AFFECTS_ALL, "expected 0 or 1"},
-    {"arp_ignore", IPV4_DEVCONF_ARP_IGNORE, 2, 7, AFFECTS_MAC, "its own MAC needs 0 or 1"},
+    {"arp_ignore", IPV4_DEVCONF_ARP_IGNORE, 2, 7, AFFECTS_MAC,
+     "a virtual MAC address needs 0 or 1"},
     {"arp_ignore", IPV4_DEVCONF_ARP_IGNORE, 2, 2, AFFECTS_ALONE, "expected 0 or 1"},
     {"rp_filter", IPV4_DEVCONF_RP_FILTER, 1, 1, AFFECTS_APART, "expected 0 or 2"},
 };

@@ -169,7 +169,7 @@ enum code address_check_redirects(const struct address *address, struct error *e
 	if (chain[0] == '\0')
 		return CODE_OK;
 	return error_set(error, CODE_EXISTS,
-	                 "%s has a redirect, which for IPv6 takes this address instead of the "
-	                 "host's own while the role is here: use dnat",
+	                 "%s has a redirect, which for IPv6 sends traffic to this virtual address "
+	                 "instead of the host's own while the role is here: use dnat",
 	                 chain);
 }

@@ -535,7 +535,8 @@ static enum code attach_filter(const struct network_frames *frames,
 	filter_load_at(&filter, layout->address + last);
 	for (const struct network_conflicts *each = frames->rivals; each != NULL; each = each->next)
 		if (!filter_pass_if(&filter, each->address->address.bytes + last))
-			return error_set(error, CODE_TOO_LARGE, "too many addresses to watch");
+			return error_set(error, CODE_TOO_LARGE,
+			                 "too many addresses to watch for conflicts");
 	return filter_attach_strict(&filter, frames->fd, error);
 }
 

@@ -412,7 +412,7 @@ static enum code child_watch(struct child *child, uv_loop_t *loop, enum watched 
 		failed = uv_poll_start(poll, UV_READABLE, callbacks[what]);
 	}
 	if (failed != 0)
-		return error_set(error, CODE_SYSTEM, "cannot watch a child: %s",
+		return error_set(error, CODE_SYSTEM, "cannot watch a child process: %s",
 		                 uv_strerror(failed));
 	return CODE_OK;
 }
@@ -523,8 +523,8 @@ static enum code start_process(struct child *child, const struct child_options *
 	child->fds[WATCHED_END] = procfs_open(pid);
 	struct process facts;
 	if (child->fds[WATCHED_END] < 0)
-		error_set(error, CODE_UNSUPPORTED, "cannot watch a child: %s (needs Linux 5.3)",
-		          strerror(errno));
+		error_set(error, CODE_UNSUPPORTED,
+		          "cannot watch a child process: %s (needs Linux 5.3)", strerror(errno));
 	else if (procfs_query(pid, &facts)) {
 		child->id.started = facts.started;
 		return CODE_OK;

@@ -6,7 +6,8 @@
 
 static enum code refuse(const struct dns_place *place, struct error *error)
 {
-	return error_set(error, CODE_UNSUPPORTED, "%s: Linux needs dig and nsupdate for this",
+	return error_set(error, CODE_UNSUPPORTED,
+	                 "%s: Linux needs dig and nsupdate to query and update DNS records",
 	                 place->record);
 }
 

@@ -72,7 +72,8 @@ static enum code map_slots(struct gate *gate, int fd, struct error *error)
 	void *page = mmap(NULL, page_bytes(), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
 	static_assert(sizeof(struct gate_slot[GATE_SLOTS]) <= 4096, "the slots fill one page");
 	if (page == MAP_FAILED)
-		return error_set(error, CODE_SYSTEM, "cannot map the packet gate's lease ends: %s",
+		return error_set(error, CODE_SYSTEM,
+		                 "cannot map the packet gate's table of lease expiry times: %s",
 		                 strerror(errno));
 	gate->slots = page;
 	gate->clock_offset_ns = clock_offset();
@@ -232,7 +233,8 @@ static enum code put_address(struct gate *gate, const struct gate_key *key, unsi
 	struct gate_entry entry;
 	size_t place = place_of(gate, key);
 	if (place == GATE_ADDRESSES_MAX)
-		return error_set(error, CODE_TOO_LARGE, "the gate supports at most %d addresses",
+		return error_set(error, CODE_TOO_LARGE,
+		                 "the packet gate supports at most %d addresses",
 		                 GATE_ADDRESSES_MAX);
 	bool is_known = bpf_map_lookup_elem(gate->load.addresses, key, &entry) == 0;
 	if (!is_known || entry.slot != slot) {
@@ -279,7 +281,7 @@ enum code gate_guard_processes(struct gate *gate, const struct gate_processes *p
 	                      ? service_group_find(processes->service)
 	                      : open(processes->group, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (group < 0)
-		return error_set(error, CODE_NOT_FOUND, "it has no control group");
+		return error_set(error, CODE_NOT_FOUND, "the resource has no control group");
 	const enum code code = gate_group_attach(&gate->load, gate->directory, group, slots, error);
 	(void)close(group);
 	return code;

@@ -412,16 +412,20 @@ enum code gate_group_attach(const struct gate_load *load, const char *directory,
 		return error_set(error, CODE_UNSUPPORTED,
 		                 "this kernel has no BPF for control groups (CONFIG_CGROUP_BPF)");
 	if (fstat(group, &facts) != 0)
-		return error_set(error, CODE_SYSTEM, "its control group: %s", strerror(errno));
+		return error_set(error, CODE_SYSTEM,
+		                 "cannot examine the resource's control group: %s",
+		                 strerror(errno));
 	/* On a 64-bit system the inode number is the group's id, which no later group gets. */
 	key.cgroup_inode_id = facts.st_ino;
 	path_of(directory, key.cgroup_inode_id, path);
 	int failed = link_once(load->program_group, group, path);
 	if (failed == 0)
 		failed = bpf_map_update_elem(load->groups, &key, &value, BPF_ANY);
-	return failed == 0 ? CODE_OK
-	                   : error_set(error, CODE_SYSTEM, "cannot attach to its control group: %s",
-	                               strerror(-failed));
+	return failed == 0
+	           ? CODE_OK
+	           : error_set(error, CODE_SYSTEM,
+	                       "cannot attach the packet gate to the resource's control group: %s",
+	                       strerror(-failed));
 }
 
 /* Returns the id of the next control group that has a pinned link, or 0 if there are no more. */

@@ -24,8 +24,8 @@
 
 static const char root[] = "/sys/fs/bpf";
 static const char home[] = "/sys/fs/bpf/failoverd";
-static const char advice[] = "mount one on the host, before the daemon starts: "
-			     "mount -t bpf bpf /sys/fs/bpf";
+static const char advice[] =
+    "mount a BPF file system on the host, before the daemon starts: mount -t bpf bpf /sys/fs/bpf";
 
 static const char PROGRAM_PREFIX[] = "program-"; /* begins the file names of pinned programs */
 
@@ -355,7 +355,8 @@ static enum code take(const struct bpf_object *object, struct gate_load *load, s
 	if (taken.slots < 0 || taken.addresses < 0 || taken.program_in < 0 ||
 	    taken.program_out < 0) {
 		gate_unload(&taken);
-		return error_set(error, CODE_SYSTEM, "no descriptors left for the packet gate");
+		return error_set(error, CODE_SYSTEM,
+		                 "no file descriptors left for the packet gate");
 	}
 	*load = taken;
 	return CODE_OK;

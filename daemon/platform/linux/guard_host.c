@@ -226,7 +226,7 @@ enum code guard_host_open(struct guard_host **host, char *lacking, size_t size, 
 	}
 	harden(lacking, size);
 	if (prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) != 0)
-		harden_lack(lacking, size, "it cannot adopt orphaned processes");
+		harden_lack(lacking, size, "the guard cannot adopt orphaned processes");
 	*host = made;
 	return CODE_OK;
 }

@@ -43,7 +43,9 @@ enum code platform_check_firewall(const char *receiver, bool is_tcp, uint16_t po
 	(void)receiver;
 	(void)is_tcp;
 	(void)port;
-	return error_set(error, CODE_UNSUPPORTED, "netfilter gives no verdict without a packet");
+	return error_set(
+	    error, CODE_UNSUPPORTED,
+	    "the firewall cannot be checked: netfilter gives no verdict without a packet");
 }
 
 enum code platform_check_boot(const char *state_dir, struct error *error)
@@ -171,7 +173,8 @@ enum code platform_set_shutdown_limit(struct span limit, struct error *error)
 {
 	(void)limit;
 	return error_set(error, CODE_UNSUPPORTED,
-	                 "only for Windows: here, `failoverd check` prints the systemctl commands");
+	                 "this command is only for Windows: here, `failoverd check` prints the "
+	                 "systemctl commands");
 }
 
 void platform_request_shutdown_limit(struct span limit)

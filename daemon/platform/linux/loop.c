@@ -285,8 +285,8 @@ static enum code open_device(int *device, struct error *error)
 	if (*device >= 0)
 		return CODE_OK;
 	return error_set(error, errno == ENOENT ? CODE_UNSUPPORTED : CODE_DENIED,
-	                 "processors of this host may sleep too deeply (%s: %s)", DEVICE,
-	                 strerror(errno));
+	                 "processors of this host may sleep too deeply to wake up in time (%s: %s)",
+	                 DEVICE, strerror(errno));
 }
 
 enum code latency_hold(struct latency **latency, uv_loop_t *loop, struct error *error)

@@ -223,10 +223,11 @@ enum code platform_hold_memory(struct error *error)
 {
 	if (!may_hold_memory())
 		return error_set(error, CODE_DENIED,
-		                 "its memory may be paged out (it needs CAP_IPC_LOCK or an "
-		                 "unlimited RLIMIT_MEMLOCK)");
+		                 "the daemon's memory may be paged out (it needs CAP_IPC_LOCK or "
+		                 "an unlimited RLIMIT_MEMLOCK)");
 	if (mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT) != 0)
-		return error_set(error, CODE_DENIED, "its memory may be paged out (mlockall: %s)",
+		return error_set(error, CODE_DENIED,
+		                 "the daemon's memory may be paged out (mlockall: %s)",
 		                 strerror(errno));
 	return CODE_OK;
 }
@@ -268,11 +269,11 @@ enum code platform_hold_processor(enum hold_rank rank, struct error *error)
 		(void)setrlimit(RLIMIT_RTTIME, &limit);
 	}
 	if (sched_setscheduler(0, policy, &place) != 0)
-		return error_set(error, CODE_DENIED,
-		                 "a busy host may delay it (real-time priority: %s; it needs "
-		                 "CAP_SYS_NICE, and a "
-		                 "control group that has real-time bandwidth)",
-		                 strerror(errno));
+		return error_set(
+		    error, CODE_DENIED,
+		    "a busy host may delay the daemon (real-time priority: %s; it needs "
+		    "CAP_SYS_NICE, and a control group that has real-time bandwidth)",
+		    strerror(errno));
 	return CODE_OK;
 }
 
@@ -291,7 +292,7 @@ enum code platform_choose_processors(uint64_t processors, struct error *error)
 			CPU_SET(i, &set);
 	if (sched_setaffinity(0, sizeof set, &set) == 0)
 		return CODE_OK;
-	return error_set(error, CODE_INVALID, "it may run on any processor (`cpus`: %s)",
+	return error_set(error, CODE_INVALID, "the daemon may run on any processor (`cpus`: %s)",
 	                 strerror(errno));
 }
 

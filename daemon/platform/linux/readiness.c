@@ -234,8 +234,8 @@ enum code readiness_open(struct readiness_socket **readiness, uv_loop_t *loop, c
 	made->context = context;
 	if (discarder_poll(made->discarder) >= DISCARD_BUSY)
 		return error_set(error, CODE_SYSTEM,
-		                 "cannot listen at %s: descriptors that were sent there do not "
-		                 "close: run `failoverd reload`",
+		                 "cannot listen at %s: file descriptors that a process sent to "
+		                 "this socket do not close: run `failoverd reload`",
 		                 path);
 	if (!open_socket(made, path)) {
 		error_set(error, CODE_SYSTEM, "cannot listen at %s: %s", path, strerror(errno));

@@ -95,9 +95,9 @@ enum code routes_resolve(char text[ROUTE_TEXT_BYTES], struct error *error)
 		                 entry.table.name);
 	return route_number_table(text, number)
 	           ? CODE_OK
-	           : error_set(
-			 error, CODE_TOO_LARGE,
-			 "too long once the table name is replaced by its number; shorten it");
+	           : error_set(error, CODE_TOO_LARGE,
+	                       "the route or rule is too long once the table name is replaced by "
+	                       "its number; shorten it");
 }
 
 static unsigned find_interface(struct network *network, const char *device,
@@ -258,7 +258,7 @@ static const char *explain(int reason)
 	    {EHOSTUNREACH, "its gateway is in no network of this host"},
 	    {ENETDOWN, "its interface is down"},
 	    {ENODEV, "its interface does not exist"},
-	    {ENOENT, "this host does not know its table"},
+	    {ENOENT, "this host does not know its routing table"},
 	    {EINVAL, "the kernel refuses it; is its source an address of this host?"},
 	    {EPERM, "the daemon needs CAP_NET_ADMIN"},
 	};

@@ -156,8 +156,8 @@ enum code platform_become_daemon(int64_t guard, struct error *text)
 	if (prctl(PR_SET_KEEPCAPS, 1, 0, 0, 0) != 0 || !become(&who))
 		return error_set(
 		    text, CODE_SYSTEM,
-		    "this is checked as root, not as user %s, who has fewer rights: %s", UNIT_USER,
-		    strerror(errno));
+		    "this host is checked as root, not as user %s, who has fewer rights: %s",
+		    UNIT_USER, strerror(errno));
 	limit_rights(guard);
 	(void)error_set(text, CODE_OK, "the rest is checked as user %s%s", UNIT_USER,
 	                guard <= 0     ? ", outside the sandbox of the unit, which is not running"

@@ -452,7 +452,8 @@ enum code platform_service_account(const char *service, uint8_t *bytes, size_t s
 	(void)bytes;
 	(void)size;
 	*length = 0;
-	return error_set(error, CODE_UNSUPPORTED, "%s: only Windows has such services", service);
+	return error_set(error, CODE_UNSUPPORTED,
+	                 "%s: only Windows has service accounts to compare", service);
 }
 
 enum code platform_file_version(const char *path, uint32_t version[FILE_VERSION_WORDS],

@@ -555,7 +555,7 @@ enum code service_outlast_daemon(struct service_manager *manager, bool is_trial,
 	const int result =
 	    unit_shutdown_order(&manager->api, manager->bus, manager->unit, is_trial, &refusal);
 	if (result == -ELOOP)
-		why = "it is ordered after failoverd.service; remove that After=";
+		why = "the unit is ordered after failoverd.service; remove that After=";
 	else if (result == -EACCES)
 		why = "install the rule that `failoverd config polkit` prints";
 	/* Ignore EINVAL from a trial on root's private connection, which has no bus client to refer

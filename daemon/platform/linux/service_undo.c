@@ -121,7 +121,7 @@ static void remedy_for_generated(const char *unit, char out[SERVICE_REMEDY_BYTES
 		               "add noauto to its options in /etc/fstab" RELOAD);
 	else
 		(void)snprintf(out, SERVICE_REMEDY_BYTES,
-		               "it is generated, so turn off its start in %s" RELOAD,
+		               "the unit is generated, so turn off its start in %s" RELOAD,
 		               source[0] != '\0' ? source : "the file that its generator reads");
 }
 

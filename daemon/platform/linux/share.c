@@ -26,7 +26,7 @@ enum code platform_share_enter(const char *path, struct error *error)
 	                       : failed == UV_EACCES || failed == UV_EPERM ? CODE_DENIED
 	                                                                   : CODE_SYSTEM;
 	if (failed != 0)
-		return error_set(error, code, "%s: cannot be entered: %s", path,
+		return error_set(error, code, "%s: the directory cannot be entered: %s", path,
 		                 uv_strerror(failed));
 	/* NFS clients cache both existing and missing names. They ask the server again when the
 	 * directory is opened by its path and has changed. */
@@ -130,7 +130,8 @@ bool platform_share_is_personal(void)
 enum code platform_rerun_as_service(int *exit_code, struct error *error)
 {
 	(void)exit_code;
-	return error_set(error, CODE_UNSUPPORTED, "only Windows needs a service for that");
+	return error_set(error, CODE_UNSUPPORTED,
+	                 "only Windows needs a temporary service to test a share");
 }
 
 bool platform_serve_rerun(int (*run)(const void *context), const void *context)

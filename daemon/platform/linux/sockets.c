@@ -367,7 +367,8 @@ enum code platform_udp_join(uv_udp_t *udp, const uv_udp_t *first, uint8_t dscp, 
 	socklen_t length = sizeof at;
 	if (uv_fileno((const uv_handle_t *)first, &beside) != 0 ||
 	    getsockname(beside, (struct sockaddr *)&at, &length) != 0)
-		return error_set(error, CODE_SYSTEM, "only an open socket can be joined");
+		return error_set(error, CODE_SYSTEM,
+		                 "a UDP port can be shared only with an open socket");
 	int fd = -1;
 	enum code code = make_socket(at.ss_family, RECEIVE_BYTES_OF_ONE, &fd, error);
 	if (code != CODE_OK)
@@ -418,8 +419,8 @@ enum code platform_udp_filter(const uv_udp_t *udp, const struct datagram_match *
 {
 	if (count > DATAGRAM_MATCHES_MAX)
 		return error_set(error, CODE_TOO_LARGE,
-		                 "%zu matches for a socket filter; at most %d", count,
-		                 DATAGRAM_MATCHES_MAX);
+		                 "%zu match rules for a socket filter; at most %d are allowed",
+		                 count, DATAGRAM_MATCHES_MAX);
 	uv_os_fd_t fd;
 	struct filter filter;
 	if (uv_fileno((const uv_handle_t *)udp, &fd) != 0)

@@ -324,7 +324,8 @@ enum code starter_open(const struct starter_settings *settings, struct error *er
 	if (pid == 0)
 		become_starter(settings, sockets[1], lifeline[1]);
 	if (pid < 0 || !starter_link_open(pid, sockets[0], lifeline[0]))
-		return error_set(error, CODE_SYSTEM, "cannot create the starter: %s",
+		return error_set(error, CODE_SYSTEM,
+		                 "cannot create the starter process, which launches programs: %s",
 		                 strerror(errno));
 	(void)close(sockets[1]);
 	(void)close(lifeline[1]);

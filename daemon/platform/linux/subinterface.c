@@ -437,11 +437,13 @@ static const struct {
 	int reason;
 	const char *text;
 } advice[] = {
-    {EOPNOTSUPP, "the kernel has no module for it"},
+    {EOPNOTSUPP, "the kernel has no module for this kind of interface"},
     {EBUSY, "the interface is a port of a bridge or bond, or has macvlans of another mode"},
     {EPERM, "the daemon needs CAP_NET_ADMIN"},
-    {EROFS, "it has to ignore router advertisements, and /proc/sys/net/ipv6 is read-only"},
-    {EACCES, "it has to ignore router advertisements, and /proc/sys/net/ipv6 is read-only"},
+    {EROFS,
+     "the new interface has to ignore router advertisements, and /proc/sys/net/ipv6 is read-only"},
+    {EACCES,
+     "the new interface has to ignore router advertisements, and /proc/sys/net/ipv6 is read-only"},
 };
 
 static enum code failure(const struct network_address *address, const char *kind, int reason,

@@ -127,10 +127,10 @@ static const struct phrase loads[] = {
 
 static const struct phrase results[] = {
     {"timeout", "it took longer than its unit allows"},
-    {"watchdog", "it did not answer its watchdog"},
-    {"start-limit-hit", "it was started too often"},
+    {"watchdog", "the service did not answer its watchdog"},
+    {"start-limit-hit", "the service was started too often"},
     {"exec-condition", "its ExecCondition= forbids a start"},
-    {"protocol", "it ended before it was ready"},
+    {"protocol", "the service ended before it was ready"},
     {"oom-kill", "it was killed for lack of memory"},
     {"resources", "systemd lacked the resources to start it"},
     {NULL, "a command of its unit failed"},

@@ -146,7 +146,7 @@ static enum code check_abilities(const struct watchdog_device *device, struct er
 {
 	struct watchdog_info info = {0};
 	if (ioctl((int)device->handle, WDIOC_GETSUPPORT, &info) != 0)
-		return fail(error, device->path, "cannot query what it supports");
+		return fail(error, device->path, "cannot query what the watchdog supports");
 	if ((info.options & WDIOF_MAGICCLOSE) == 0)
 		return error_set(error, CODE_UNSUPPORTED,
 		                 "%s: this watchdog (%.31s) stops when the process that feeds it "
@@ -162,7 +162,7 @@ static enum code set_timeout(const struct watchdog_device *device, struct span t
 	/* A device with a fixed timeout refuses the request; what counts is the value read back. */
 	int refused = ioctl((int)device->handle, WDIOC_SETTIMEOUT, &got) != 0 ? errno : 0;
 	if (ioctl((int)device->handle, WDIOC_GETTIMEOUT, &got) != 0)
-		return fail(error, device->path, "cannot read the timeout back");
+		return fail(error, device->path, "cannot read the watchdog's timeout back");
 	if (got < 1 || got > wanted)
 		return error_set(error, CODE_INVALID,
 		                 "%s: a timeout of %ds was requested, the watchdog has %ds%s%s",
@@ -189,7 +189,8 @@ enum code platform_watchdog_disarm(struct watchdog_device *device, struct error 
 	enum code code = platform_watchdog_query(device->path, &facts, error);
 	if (code == CODE_OK && facts.is_running)
 		code = error_set(error, CODE_SYSTEM,
-		                 "%s: it does not stop, and will reset this host", device->path);
+		                 "%s: the watchdog does not stop, and will reset this host",
+		                 device->path);
 	return code;
 }
 

@@ -156,7 +156,7 @@ static enum code announce_v4(const struct network *network, const struct network
 		                 "when they next send an ARP request");
 	return queue(ask_all, &question)
 	           ? CODE_OK
-	           : error_set(error, CODE_SYSTEM, "cannot start a thread for an announcement");
+	           : error_set(error, CODE_SYSTEM, "cannot start a thread to announce an address");
 }
 
 enum code network_can_announce(struct network *network, const struct network_address *address,

@@ -211,7 +211,7 @@ enum code child_watch(struct child *child, uv_loop_t *loop, struct error *error)
 	const int failed =
 	    watch_open(&child->end, loop, child->process, WATCH_STATE, on_turn, child);
 	if (failed != 0)
-		return error_set(error, CODE_SYSTEM, "cannot watch a child: %s",
+		return error_set(error, CODE_SYSTEM, "cannot watch a child process: %s",
 		                 uv_strerror(failed));
 	if (child->process == NULL)
 		watch_again(child->end);

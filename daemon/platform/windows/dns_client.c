@@ -155,9 +155,9 @@ static enum code modify(const struct dns_place *place, DNS_RECORDA *added, DNS_R
 	const DNS_STATUS status = dns_api_of_system().modify(added, removed, DNS_UPDATE_SECURITY_ON,
 	                                                     NULL, &servers, NULL);
 	if (status == DNS_ERROR_RCODE_REFUSED)
-		return error_set(
-		    error, CODE_DENIED,
-		    "REFUSED: the account of each node needs the right to write the name");
+		return error_set(error, CODE_DENIED,
+		                 "REFUSED: the account of each node needs the right to write the "
+		                 "name in the DNS");
 	if (status == DNS_ERROR_RCODE_SERVER_FAILURE)
 		return error_set(error, CODE_DENIED,
 		                 "SERVFAIL: see the server's log; Samba answers this if the name "

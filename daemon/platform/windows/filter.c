@@ -347,7 +347,9 @@ enum fallback_state filter_state(const struct filter *filter, struct error *deta
 		return FALLBACK_NONE;
 	}
 	if (failed == STARTING) {
-		(void)error_set(detail, CODE_OK, "waiting for the permits of guard and worker");
+		(void)error_set(detail, CODE_OK,
+		                "waiting for the permits of guard and worker, the filter rules "
+		                "that let the addresses' packets pass");
 		return FALLBACK_PENDING;
 	}
 	if (failed != NO_ERROR) {

@@ -195,7 +195,8 @@ enum code host_requests_open(struct host_requests **requests, uv_loop_t *loop, u
 		return CODE_OK;
 	}
 	free(made);
-	return error_set(error, CODE_SYSTEM, "cannot listen for requests: %s", uv_strerror(failed));
+	return error_set(error, CODE_SYSTEM, "cannot listen for requests to stop the daemon: %s",
+	                 uv_strerror(failed));
 }
 
 void host_requests_close(struct host_requests *requests)

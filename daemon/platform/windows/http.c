@@ -495,7 +495,7 @@ static enum code explain(const struct exchange *exchange, DWORD failure, struct 
 		const char *text;
 	} reasons[] = {
 	    {ERROR_WINHTTP_TIMEOUT, CODE_TIMEOUT, "the request timed out"},
-	    {ERROR_WINHTTP_NAME_NOT_RESOLVED, CODE_SYSTEM, "the name cannot be looked up"},
+	    {ERROR_WINHTTP_NAME_NOT_RESOLVED, CODE_SYSTEM, "the server's name cannot be looked up"},
 	    {ERROR_WINHTTP_CANNOT_CONNECT, CODE_SYSTEM, "cannot connect to the server"},
 	    {ERROR_WINHTTP_CONNECTION_ERROR, CODE_SYSTEM, no_end},
 	    {WSAECONNRESET, CODE_SYSTEM, no_end},
@@ -577,11 +577,11 @@ static enum code try_once(const struct http *http, struct exchange *exchange,
 		failure = read_head(exchange, response);
 	if (failure == 0)
 		failure = read_body(exchange, response);
-	const enum code code =
-	    failure == 0  ? CODE_OK
-	    : is_prepared ? explain(exchange, failure, error)
-			  : error_set(error, CODE_UNSUPPORTED, "cannot prepare the request: %s",
-	                              text_reason(failure).text);
+	const enum code code = failure == 0  ? CODE_OK
+	                       : is_prepared ? explain(exchange, failure, error)
+	                                     : error_set(error, CODE_UNSUPPORTED,
+	                                                 "cannot prepare the HTTP request: %s",
+	                                                 text_reason(failure).text);
 	close_request(exchange);
 	if (exchange->connection != NULL)
 		(void)http->api.close(exchange->connection);

@@ -417,8 +417,8 @@ enum code platform_uninstall(struct error *error)
 	if (code == CODE_OK)
 		code = read_state(&service, &state, error);
 	if (code == CODE_OK && state != SERVICE_STOPPED)
-		code =
-		    error_set(error, CODE_EXISTS, "the service is running: failoverd service stop");
+		code = error_set(error, CODE_EXISTS,
+		                 "the service is running: run failoverd service stop");
 	else if (code == CODE_OK && !DeleteService(service.service))
 		code = failed(GetLastError(), what, error);
 	if (code == CODE_OK)

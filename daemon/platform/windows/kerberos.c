@@ -39,9 +39,11 @@ static enum code take(const DS_NAME_RESULTW *result, char account[KERBEROS_NAME_
 	    text_from_wide(result->rItems[0].pName, account, KERBEROS_NAME_BYTES))
 		return CODE_OK;
 	if (status == DS_NAME_ERROR_NOT_FOUND)
-		return error_set(error, CODE_NOT_FOUND, "no account has this name");
+		return error_set(error, CODE_NOT_FOUND,
+		                 "no account has this service principal name");
 	if (status == DS_NAME_ERROR_NOT_UNIQUE)
-		return error_set(error, CODE_INVALID, "several accounts have this name");
+		return error_set(error, CODE_INVALID,
+		                 "several accounts have this service principal name");
 	return error_set(error, CODE_SYSTEM,
 	                 "the domain controller cannot look up the name (status %lu)", status);
 }
@@ -65,7 +67,7 @@ enum code kerberos_account_of(const char *name, char account[KERBEROS_NAME_BYTES
 	if (!library_load(&file, 1, functions, sizeof functions / sizeof *functions))
 		return error_set(error, CODE_SYSTEM, "this system lacks %s", file);
 	if (!text_to_wide(name, wide, KERBEROS_NAME_BYTES))
-		return error_set(error, CODE_TOO_LARGE, "the name is too long");
+		return error_set(error, CODE_TOO_LARGE, "the service principal name is too long");
 	DWORD failed = bind_to(NULL, NULL, &directory); /* binds to a global catalog server */
 	if (failed == ERROR_SUCCESS) {
 		failed = crack(directory, DS_NAME_NO_FLAGS,

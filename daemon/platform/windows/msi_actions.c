@@ -489,7 +489,7 @@ static bool act(struct setup *setup, const char *name)
 	for (size_t i = 0; i < sizeof actions / sizeof *actions; i++)
 		if (strcmp(name, actions[i].name) == 0)
 			return actions[i].run(setup);
-	return refuse(setup, "the package names an unknown action");
+	return refuse(setup, "the installer package names an unknown action");
 }
 
 /* Terminates `text` at its first '|', and returns the text after it. */

@@ -100,7 +100,8 @@ enum code pem_load_certificates(struct crypt32 *lib, const char *path, HCERTSTOR
 	HCERTSTORE made = lib->open_store(CERT_STORE_PROV_MEMORY, 0, 0, 0, NULL);
 
 	if (made == NULL)
-		return system_failure(error, GetLastError(), "cannot make a store for %s", path);
+		return system_failure(error, GetLastError(),
+		                      "cannot make a certificate store for %s", path);
 	enum code code = pem_read(&pem, path, error);
 	if (code == CODE_OK)
 		code = fill_store(lib, pem, path, made, error);

@@ -258,8 +258,8 @@ enum code platform_become(const char *program, char *const argv[], struct error 
 		(void)SetConsoleCtrlHandler(leave_to_child, TRUE);
 	if (WaitForSingleObject(made.hProcess, INFINITE) != WAIT_OBJECT_0 ||
 	    !GetExitCodeProcess(made.hProcess, &code))
-		return system_failure(error, GetLastError(), "%s: cannot wait for its result",
-		                      shown);
+		return system_failure(error, GetLastError(),
+		                      "%s: cannot wait for the program's result", shown);
 	exit((int)code);
 }
 
@@ -316,7 +316,7 @@ enum code platform_hold_memory(struct error *error)
 	                               QUOTA_LIMITS_HARDWS_MIN_ENABLE |
 	                                   QUOTA_LIMITS_HARDWS_MAX_DISABLE))
 		return CODE_OK;
-	return error_set(error, CODE_DENIED, "its memory may be paged out (%s)",
+	return error_set(error, CODE_DENIED, "the daemon's memory may be paged out (%s)",
 	                 text_reason(GetLastError()).text);
 }
 
@@ -359,7 +359,8 @@ enum code platform_hold_processor(enum hold_rank rank, struct error *error)
 	sharpen_timers();
 	if (SetPriorityClass(GetCurrentProcess(), HIGH_PRIORITY_CLASS))
 		return CODE_OK;
-	return error_set(error, CODE_DENIED, "a busy host may delay it (priority class: %s)",
+	return error_set(error, CODE_DENIED,
+	                 "a busy host may delay the daemon (priority class: %s)",
 	                 text_reason(GetLastError()).text);
 }
 
@@ -374,7 +375,7 @@ enum code platform_choose_processors(uint64_t processors, struct error *error)
 {
 	if (SetThreadAffinityMask(GetCurrentThread(), (DWORD_PTR)processors) != 0)
 		return CODE_OK;
-	return error_set(error, CODE_INVALID, "it uses any processor (`cpus`: %s)",
+	return error_set(error, CODE_INVALID, "the daemon may run on any processor (`cpus`: %s)",
 	                 text_reason(GetLastError()).text);
 }
 

@@ -166,7 +166,8 @@ static enum code search_processes(const struct service_manager *manager,
 	view->has_processes = true;
 	if (GetLastError() == NO_ERROR)
 		return CODE_OK;
-	return system_failure(error, GetLastError(), "%s: cannot find out whether its job is empty",
+	return system_failure(error, GetLastError(),
+	                      "%s: cannot find out whether its job object still has processes",
 	                      manager->unit);
 }
 
@@ -264,7 +265,7 @@ enum code service_query(struct service_manager *manager, struct service_view *vi
 	judge_process(&status, view);
 	if (view->state == SERVICE_UP && manager->untaken != NO_ERROR)
 		(void)snprintf(view->warning, sizeof view->warning,
-		               "cannot put its processes into a job: %s",
+		               "cannot put the service's processes into a job object: %s",
 		               text_reason(manager->untaken).text);
 	track_requests(manager, view);
 	view->is_ordered = manager->was_ordered;

@@ -50,7 +50,8 @@ enum code platform_share_log_in(const char *login, const char *password_file, st
 	wchar_t wide_login[CONFIG_LOGIN_BYTES], wide_password[PASSWORD_BYTES];
 	size_t length = 0;
 	if (!RevertToSelf())
-		return system_failure(error, GetLastError(), "cannot end the logon for the share");
+		return system_failure(error, GetLastError(),
+		                      "cannot end the logon session for the file share");
 	const enum code code =
 	    platform_secret_read(password_file, password, sizeof password, &length, error);
 	if (code != CODE_OK)
@@ -85,7 +86,7 @@ enum code platform_share_enter(const char *path, struct error *error)
 	return is_refused_login(reason)
 	           ? error_set(error, CODE_DENIED, "%s: the server refuses the login: %s", path,
 	                       text_reason(reason).text)
-	           : system_failure(error, reason, "%s: cannot be entered", path);
+	           : system_failure(error, reason, "%s: the directory cannot be entered", path);
 }
 
 /* Changes to the system directory, because "/" would be the root of the share. */

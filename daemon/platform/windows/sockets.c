@@ -178,13 +178,14 @@ int platform_udp_receive(const uv_udp_t *udp, void *bytes, size_t size,
 enum code platform_reserve_port(uint16_t port, struct error *error)
 {
 	(void)port;
-	return error_set(error, CODE_UNSUPPORTED, "only systemd can keep a port");
+	return error_set(error, CODE_UNSUPPORTED, "only systemd can keep a port reserved");
 }
 
 static enum code refuse(struct error *error)
 {
-	return error_set(error, CODE_UNSUPPORTED,
-	                 "Windows gives every datagram to one socket, unsorted and unfiltered");
+	return error_set(
+	    error, CODE_UNSUPPORTED,
+	    "Windows cannot share a UDP port between sockets, or filter its datagrams");
 }
 
 enum code platform_udp_join(uv_udp_t *udp, const uv_udp_t *first, uint8_t dscp, struct error *error)

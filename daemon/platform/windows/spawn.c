@@ -159,7 +159,8 @@ static enum code join_for_batch(const char *const *words, struct arguments *argu
 	}
 	add(&line, L'"', 1);
 	return finish(&line) ? CODE_OK
-	                     : error_set(error, CODE_TOO_LARGE, "%s: too many words", words[0]);
+	                     : error_set(error, CODE_TOO_LARGE, "%s: too many words in the command",
+	                                 words[0]);
 }
 
 /* Programs such as cmd.exe take a slash for an option even in their own path. */

@@ -9,7 +9,8 @@ const bool STARTER_EXISTS = false;
 enum code starter_open(const struct starter_settings *settings, struct error *error)
 {
 	(void)settings;
-	return error_set(error, CODE_UNSUPPORTED, "Windows has no starter");
+	return error_set(error, CODE_UNSUPPORTED,
+	                 "the starter process, which launches programs, does not exist on Windows");
 }
 
 enum code confine_finish(struct error *error)
@@ -31,7 +32,9 @@ bool permits_are_protected(void)
 enum code permits_open(struct permits **permits, const char *run_dir, struct error *error)
 {
 	*permits = permits_find(run_dir);
-	return error_set(error, CODE_UNSUPPORTED, "Windows has no permits");
+	return error_set(
+	    error, CODE_UNSUPPORTED,
+	    "permits, which limit the commands that the starter runs, do not exist on Windows");
 }
 
 struct permits *permits_find(const char *run_dir)

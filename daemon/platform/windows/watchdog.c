@@ -108,7 +108,8 @@ enum code platform_write_before_reboot(const char *path, const char *text, struc
 	if (thread == NULL) {
 		failed = GetLastError();
 		free(words);
-		return system_failure(error, failed, "%s: cannot start a thread to write it", path);
+		return system_failure(error, failed, "%s: cannot start a thread to write the file",
+		                      path);
 	}
 	const bool is_done =
 	    WaitForSingleObject(thread, (DWORD)(limit.ns / NS_PER_MS)) == WAIT_OBJECT_0;

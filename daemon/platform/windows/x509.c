@@ -155,7 +155,8 @@ enum code platform_certificate_find(const char *place, uint8_t *bytes, size_t si
 	if (code != CODE_OK)
 		return code;
 	if (name == NULL)
-		return error_set(error, CODE_INVALID, "expected a store and a name, in UTF-8");
+		return error_set(error, CODE_INVALID,
+		                 "expected a certificate store and a certificate name, in UTF-8");
 	*name++ = L'\0';
 	HCERTSTORE store =
 	    lib.open_store(CERT_STORE_PROV_SYSTEM_W, 0, 0,
@@ -163,7 +164,7 @@ enum code platform_certificate_find(const char *place, uint8_t *bytes, size_t si
 	                       CERT_STORE_READONLY_FLAG,
 	                   wide);
 	if (store == NULL)
-		return system_failure(error, GetLastError(), "cannot open the store");
+		return system_failure(error, GetLastError(), "cannot open the certificate store");
 	*length = copy_latest(&lib, store, name, bytes, size);
 	(void)lib.close_store(store, 0);
 	if (crypt32_conclude(&lib, CODE_OK, error) != CODE_OK)

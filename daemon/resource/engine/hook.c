@@ -176,7 +176,7 @@ enum code pending_hooks_open(struct pending_hooks **pending_hooks,
 	                                     .log = context->log,
 	                                     .topic = "hooks",
 	                                     .consequence =
-	                                         "a reboot may lose or repeat after-stop",
+	                                         "a reboot may lose or repeat after-stop hooks",
 	                                     .context = made,
 	                                     .encode = encode_pending,
 	                                     .written = file_written};
@@ -350,7 +350,7 @@ static void on_limit(void *context)
 	if (!hook->is_over)
 		on_ended(hook, problem);
 	else if (hook->wanted != 0 && !task_is_gone(hook->task))
-		answer_start(hook, "the previous run was killed but has not exited");
+		answer_start(hook, "the previous run of the hook was killed but has not exited");
 	else if (hook->is_awaited && !task_is_gone(hook->task))
 		log_write(hook->options.context->log, LEVEL_ERROR,
 		          "%s: hook %s was killed but has not exited: the release waits for it; is "
@@ -418,7 +418,8 @@ static void begin(struct hook *hook)
 		if (is_too_early(hook))
 			return;
 		log_write(hook->options.context->log, LEVEL_WARNING,
-		          "%s: the disk is slow: starting although a power cut may lose after-stop",
+		          "%s: the disk is slow: starting although a power cut may lose the "
+		          "pending after-stop hook",
 		          hook->resource.role);
 	}
 	/* Write the hand-over record before the hook runs. After a crash, an older entry there

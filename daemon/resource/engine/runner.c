@@ -327,7 +327,7 @@ static enum code adopt_orphan(struct runner *runner, const struct record_entry *
 	static const char *const reasons[] = {
 	    [FATE_DROPPED] = "it was removed from its role",
 	    [FATE_CHANGED] = "its configuration has changed",
-	    [FATE_STALE] = "it is left over from an earlier ownership",
+	    [FATE_STALE] = "it is left over from an earlier ownership of its role",
 	    [FATE_STOPPING] = "its stop was under way",
 	    [FATE_INTERRUPTED] = "the result of its start is unknown",
 	    [FATE_DEPENDENT] = "it needs a resource that stops or starts",

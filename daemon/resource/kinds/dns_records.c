@@ -50,7 +50,7 @@ static void read_comment(const char *line, struct dns_answer *answer)
 		answer->is_authoritative &= strstr(flags, " aa") != NULL;
 	} else if (strstr(line, "Couldn't verify signature") != NULL) {
 		(void)snprintf(answer->bad_key, sizeof answer->bad_key,
-		               "its answer is not signed with the key");
+		               "its answer is not signed with the TSIG key");
 	} else {
 		read_silence(line, answer);
 	}
@@ -213,12 +213,14 @@ void dns_update_explain(const char *output, char why[DNS_WHY_BYTES])
 	static const struct {
 		const char *words, *remedy;
 	} rows[] = {
-	    {"REFUSED", ": it must allow this host or key to update the name"},
-	    {"SERVFAIL", ": see its log; Samba answers so if the name belongs to another account"},
+	    {"REFUSED", ": the DNS server must allow this host or key to update the name"},
+	    {"SERVFAIL", ": see the DNS server's log; Samba answers this if the name belongs to "
+	                 "another account"},
 	    {"Preauthentication failed", ": the keytab does not have the current key"},
-	    {"NOTAUTH(BADKEY)", ": it does not know the key"},
-	    {"NOTAUTH(BADSIG)", ": it has a different secret for the key"},
-	    {"NOTAUTH(BADTIME)", ": its clock and that of this host differ"},
+	    {"NOTAUTH(BADKEY)", ": the DNS server does not know the key"},
+	    {"NOTAUTH(BADSIG)", ": the DNS server has a different secret for the key"},
+	    {"NOTAUTH(BADTIME)",
+	     ": the DNS server's clock differs from this host's; synchronize them"},
 	};
 	size_t length;
 	const char *last = last_line(output, &length), *remedy = "";
@@ -228,8 +230,8 @@ void dns_update_explain(const char *output, char why[DNS_WHY_BYTES])
 	(void)snprintf(copy, sizeof copy, "%.*s", (int)(length - skipped), last + skipped);
 	const char *line = length > 0
 	                       ? copy
-	                       : "it accepts the update but does not show it: is it a secondary, "
-	                         "or does the name have records of other types?";
+	                       : "the DNS server accepts the update but does not show it: is it a "
+	                         "secondary, or does the name have records of other types?";
 	for (size_t i = 0; i < sizeof heads / sizeof *heads; i++) {
 		const char *at = strstr(line, heads[i]);
 		if (at != NULL && at[strlen(heads[i])] != '\0')

@@ -135,7 +135,8 @@ static bool awaits_recovery(struct resource *resource, enum copy_verb verb)
 		          resource->config->name);
 		primary->began_at = now;
 		enter(primary, PRIMARY_RECOVERING, GOAL_PROMOTE);
-		(void)snprintf(resource->says, DETAIL_BYTES, "it is recovering from a crash");
+		(void)snprintf(resource->says, DETAIL_BYTES,
+		               "its server is recovering from a crash");
 	}
 	if (primary->phase != PRIMARY_RECOVERING)
 		return false;

@@ -252,7 +252,7 @@ static void leave_cleaning(struct script *script)
 		finish(script);
 	else
 		enter_resting(script, "without a status command only a stop that exits with 0 "
-		                      "confirms that it is down");
+		                      "confirms that the resource is down");
 }
 
 static void leave_verifying(struct script *script)
@@ -285,7 +285,7 @@ static void leave_verifying(struct script *script)
 	else
 		enter_resting(script, script->verdict == STATUS_RUNNING
 		                          ? "status reports that it still runs"
-		                          : "the result of status is unknown");
+		                          : "the result of the status command is unknown");
 }
 
 void script_stop_proceed(struct script *script)

@@ -279,7 +279,8 @@ static enum code vip_adopt(struct resource *resource, enum found *found, struct 
 	 * interface by now, or the host's own address may have changed. */
 	if (!vip->is_present || network_needs_care(context->network, &vip->address))
 		timer_set(vip->retry, span_ms(VIP_RETRY_MS));
-	log_write(context->log, LEVEL_INFO, "resource %s: %s on interface %s continues",
+	log_write(context->log, LEVEL_INFO,
+	          "resource %s: %s on interface %s continues under the new daemon",
 	          resource->config->name, vip->text, vip->address.interface);
 	/* One announcement is enough, because this host has answered for the address all along. */
 	vip_announce_once(vip);

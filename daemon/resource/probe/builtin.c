@@ -94,7 +94,7 @@ static enum code probe_ask_file(const struct probe_question *question, struct er
 	const struct span since = {(wall_clock_s() - changed) * 1000000000};
 	if (since.ns <= question->newer.ns)
 		return CODE_OK;
-	return error_set(error, CODE_INVALID, "last changed %s ago, more than %s",
+	return error_set(error, CODE_INVALID, "the file was last changed %s ago, more than %s",
 	                 span_string(since).text, span_string(question->newer).text);
 }
 

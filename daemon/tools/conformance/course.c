@@ -17,7 +17,9 @@
 #include "proto/member.h"
 
 static const struct cli_option driver_client = {
-    .name = "--client", .value = "PROGRAM", .help = "writes to a copy, and reads from it"};
+    .name = "--client",
+    .value = "PROGRAM",
+    .help = "test client that writes to and reads from a copy"};
 
 enum {
 	ASK_AGAIN_MS = 100,
@@ -316,7 +318,8 @@ static enum code judge_replica(struct course *course, const struct step *step)
 	const uint8_t replica = other_of(step->on);
 
 	if (!set_has(status->connected, replica))
-		return error_set(&course->error, CODE_TIMEOUT, "its status has no replica.%s",
+		return error_set(&course->error, CODE_TIMEOUT,
+		                 "the primary's status has no replica.%s",
 		                 name_of(course, replica));
 	if (status->confirmed[replica] < course->mark)
 		return error_set(&course->error, CODE_TIMEOUT,
@@ -339,7 +342,8 @@ static enum code judge_absent(struct course *course, const struct step *step)
 {
 	return course->last[step->on].connected == 0
 	           ? CODE_OK
-	           : error_set(&course->error, CODE_TIMEOUT, "its status still has replica.%s",
+	           : error_set(&course->error, CODE_TIMEOUT,
+	                       "the primary's status still has replica.%s",
 	                       name_of(course, other_of(step->on)));
 }
 
@@ -356,7 +360,8 @@ static enum code check_serve(struct course *course, uint8_t on)
 	if (run == NULL)
 		return CODE_SYSTEM;
 	if (!trial_wait(&course->trial, run, course->trial.limit) || run->stage != RUN_ANSWERED)
-		return error_set(&course->error, CODE_INVALID, "it did not print `exit=0`");
+		return error_set(&course->error, CODE_INVALID,
+		                 "the resident driver did not print `exit=0`");
 	return ask_status(course, on, course->trial.data);
 }
 
@@ -435,7 +440,7 @@ static enum code finish_client(struct course *course, struct trial_run *run)
 	if (run == NULL)
 		return CODE_SYSTEM;
 	if (!trial_wait(&course->trial, run, course->trial.limit))
-		code = error_set(&course->error, CODE_TIMEOUT, "the client is still waiting");
+		code = error_set(&course->error, CODE_TIMEOUT, "the test client is still waiting");
 	else if (!run->end.exited || run->end.status != 0)
 		code = error_set(&course->error, CODE_INVALID, "the client failed: %s",
 		                 run->lines.last);
@@ -459,7 +464,7 @@ static enum code check_blocked(struct course *course, uint8_t on)
 	if (!trial_wait(&course->trial, course->blocked, span_ms(BLOCKED_MS)))
 		return CODE_OK;
 	return error_set(&course->error, CODE_INVALID,
-	                 "it %s while the awaited replica was stopped",
+	                 "the write %s while the awaited replica was stopped",
 	                 course->blocked->end.status == 0 ? "was acknowledged" : "failed");
 }
 

@@ -157,7 +157,7 @@ static enum code inspect_role(struct command_check *inspection, uint8_t r,
 		                 name, action, name);
 	if (!may_be_known(inspection, known))
 		return error_set(inspection->error, CODE_INVALID,
-		                 "no member knows of \"%s %s\" any more", action, name);
+		                 "no member knows of the command \"%s %s\" any more", action, name);
 	return CODE_OK;
 }
 
@@ -465,7 +465,7 @@ static void inspect_step(struct inspection *inspection)
 	const struct event *event = &player->entry.event;
 
 	if (player->effects.broken != NULL)
-		violated(inspection, "internal error of %s: not \"%s\"",
+		violated(inspection, "internal error of %s: the invariant \"%s\" is broken",
 		         inspection->audit->names[inspection->member], player->effects.broken);
 	for (unsigned i = 0; i < ROLES_MAX; i++)
 		meet_rival(inspection, &inspection->audit->roles[i]);

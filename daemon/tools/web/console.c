@@ -91,8 +91,9 @@ static enum MHD_Result answer_site(struct local_console *console, struct console
 static enum MHD_Result answer_session(struct local_console *console, struct console_call *call)
 {
 	if (!session_open(&console->session, header(call, "Authorization"), platform_now()))
-		return send_text(call, MHD_HTTP_FORBIDDEN,
-		                 "this address is wrong or has been used; start the console again");
+		return send_text(
+		    call, MHD_HTTP_FORBIDDEN,
+		    "this console link is wrong or has been used; start the console again");
 	cJSON *json = cJSON_CreateObject();
 
 	json_text(json, "session", console->session.secret, true);
@@ -180,7 +181,8 @@ static enum MHD_Result answer(struct local_console *console, struct console_call
 		    "the console answers only as localhost or under a loopback address");
 	if (need >= NEEDS_ORIGIN &&
 	    session_is_foreign(host, header(call, "Origin"), header(call, "Sec-Fetch-Site")))
-		return send_text(call, MHD_HTTP_FORBIDDEN, "the console answers only its own page");
+		return send_text(call, MHD_HTTP_FORBIDDEN,
+		                 "the console answers only requests from its own page");
 	if (need >= NEEDS_SESSION &&
 	    !session_admits(&console->session, header(call, "Authorization"), platform_now()))
 		return send_text(call, MHD_HTTP_UNAUTHORIZED,

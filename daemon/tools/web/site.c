@@ -416,7 +416,7 @@ static enum MHD_Result answer_events(struct site *site, struct MHD_Connection *c
 	struct buffer text = {0};
 
 	if (response == NULL) {
-		buffer_add(&text, "too many browsers at once\n");
+		buffer_add(&text, "too many browsers at once are connected to the dashboard\n");
 		return send_text(connection, MHD_HTTP_SERVICE_UNAVAILABLE, &text);
 	}
 	set_header(response, "Content-Type", "text/event-stream");
@@ -483,7 +483,7 @@ enum MHD_Result site_answer(struct site *site, struct MHD_Connection *connection
 	struct buffer text = {0};
 
 	if (strcmp(method, "GET") != 0 && strcmp(method, "HEAD") != 0) {
-		buffer_add(&text, "nothing can be changed here\n");
+		buffer_add(&text, "the dashboard is read-only: nothing can be changed here\n");
 		return send_text(connection, MHD_HTTP_METHOD_NOT_ALLOWED, &text);
 	}
 	/* Answer health checks under any host name: a load balancer may send the name of its
@@ -493,8 +493,8 @@ enum MHD_Result site_answer(struct site *site, struct MHD_Connection *connection
 	if (strncmp(path, role, strlen(role)) == 0)
 		return answer_check(site, connection, path + strlen(role), is_known);
 	if (!is_known) {
-		buffer_add(&text,
-		           "unknown host name; use the address, or add the name to --hosts\n");
+		buffer_add(&text, "the dashboard does not answer under this host name; use the "
+		                  "address, or add the name to --hosts\n");
 		return send_text(connection, MHD_HTTP_MISDIRECTED_REQUEST, &text);
 	}
 	if (strcmp(path, "/") == 0)

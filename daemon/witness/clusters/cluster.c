@@ -122,8 +122,9 @@ static void send_pages(struct cluster *cluster)
 		host_fill_page(&own, &context->page);
 		if (statement_add(&incarnation->statement, &context->page, context->secret,
 		                  &error) != CODE_OK)
-			log_write(context->log, LEVEL_ERROR, "%s: a page was not sent: %s",
-			          cluster->name, error.text);
+			log_write(context->log, LEVEL_ERROR,
+			          "%s: a heartbeat page was not sent: %s", cluster->name,
+			          error.text);
 	}
 	if (!statement_finish(&incarnation->statement))
 		return;
@@ -181,9 +182,9 @@ static void apply(struct cluster *cluster)
 static void end_broken(struct cluster *cluster, enum event_kind kind)
 {
 	log_write(cluster->context->log, LEVEL_ERROR,
-	          "%s: internal error: after event %d not \"%s\": this member of the cluster is "
-	          "silent for %d s and restarts from its state file; please report this with "
-	          "the lines before it",
+	          "%s: internal error: event %d broke the invariant \"%s\": this member of the "
+	          "cluster is silent for %d s and restarts from its state file; please report this "
+	          "with the lines before it",
 	          cluster->name, (int)kind, cluster->context->effects.broken,
 	          RESTART_AFTER_MS / 1000);
 	cluster->is_broken = true;
@@ -598,7 +599,8 @@ enum code cluster_open(struct cluster **cluster, struct cluster_context *context
 	if (is_closing(context, config->cluster)) {
 		free(made);
 		context->is_awaited = true;
-		return error_set(error, CODE_TIMEOUT, "its earlier state is still being written");
+		return error_set(error, CODE_TIMEOUT,
+		                 "the cluster's earlier state is still being written");
 	}
 	made->context = context;
 	memcpy(made->name, config->cluster, sizeof made->name);

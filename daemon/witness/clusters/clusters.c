@@ -38,7 +38,7 @@ static enum code first_error(const struct findings *findings, struct error *erro
 			return error_set(error, CODE_INVALID, "%s", finding->text);
 		return error_set(error, CODE_INVALID, "line %u: %s", finding->line, finding->text);
 	}
-	return error_set(error, CODE_INVALID, "it has too many errors");
+	return error_set(error, CODE_INVALID, "the configuration file has too many errors");
 }
 
 /* Reads the file and finds this host in it by its public key. Blocks. On failure `error` has the

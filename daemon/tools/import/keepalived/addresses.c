@@ -16,11 +16,11 @@ static const char INVALID[] =
     "Left out, as this is no address that a role can have: see failoverd-resource-vip(5)";
 static const char TAKEN[] = "Left out, as an earlier line has this address";
 static const char NOT_EVERYWHERE[] =
-    "The files of the hosts differ in this. Here all nodes do as the first file says";
-static const char UNWATCHED[] = "A script adds this, and nothing repairs it: "
-				"failoverd-resource-route(5) lacks one of its words";
-static const char OTHER_MAC[] =
-    "The virtual MAC address is another one here, and so is the name of its interface";
+    "The hosts' keepalived files differ in this line. Here all nodes do as the first file says";
+static const char UNWATCHED[] = "A script resource adds this route or rule, and nothing repairs "
+                                "it: failoverd-resource-route(5) lacks one of its keywords";
+static const char OTHER_MAC[] = "failoverd uses a different virtual MAC address than keepalived, "
+                                "and a different name for its interface";
 
 /* --- parts */
 

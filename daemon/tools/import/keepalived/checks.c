@@ -26,8 +26,8 @@ static const char FILE_VALUE[] =
     "Left out: a probe cannot multiply a weight by the number in a file. Add a resource of type "
     "probe that tests for the values that matter, with a probe_weight";
 static const char SHARED[] =
-    "keepalived ran this once for all that track it. Here each resource runs it, possibly at the "
-    "same time: that matters if it restarts a service or counts processes";
+    "keepalived ran this script once for all instances that track it. Here each resource runs it, "
+    "possibly at the same time: that matters if it restarts a service or counts processes";
 static const char NO_ROOM[] = "Left out, as the role or the file has no room for more resources";
 
 #define PGREP "/usr/bin/pgrep "

@@ -248,9 +248,10 @@ static enum code expand_for(struct expansion *expansion, const char *id, const c
 	(void)snprintf(expansion->id, sizeof expansion->id, "%s", id);
 	expansion->uses = uses;
 	if (!expand(expansion, text))
-		return error_set(error, CODE_TOO_LARGE,
-		                 "more than %d bytes or %d lines after expanding its parameters",
-		                 KEEPALIVED_BYTES, LINES_MAX);
+		return error_set(
+		    error, CODE_TOO_LARGE,
+		    "the file has more than %d bytes or %d lines after expanding its parameters",
+		    KEEPALIVED_BYTES, LINES_MAX);
 	return CODE_OK;
 }
 
@@ -266,14 +267,14 @@ static enum code add_host(struct keepalived *import, unsigned source, struct exp
 			continue;
 		if (strcmp(earlier->text, text) == 0)
 			return CODE_OK;
-		return error_set(
-		    error, CODE_INVALID,
-		    "it has lines for @%s as %.200s has, but is not the same; import only "
-		    "one of the two",
-		    id, earlier->path);
+		return error_set(error, CODE_INVALID,
+		                 "the file has lines for @%s as %.200s has, but is not the same; "
+		                 "import only one of the two",
+		                 id, earlier->path);
 	}
 	if (import->host_count == MEMBERS_MAX)
-		return error_set(error, CODE_TOO_LARGE, "more than %d hosts", MEMBERS_MAX);
+		return error_set(error, CODE_TOO_LARGE, "the files describe more than %d hosts",
+		                 MEMBERS_MAX);
 	struct keepalived_host *host = &import->hosts[import->host_count++];
 	host->source = source;
 	(void)snprintf(host->id, sizeof host->id, "%s", id);

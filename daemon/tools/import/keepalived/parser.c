@@ -279,7 +279,8 @@ static enum code add_word(struct reader *reader, const char **at, struct error *
 {
 	if (reader->line == NULL) {
 		if (reader->count == LINES_MAX)
-			return error_set(error, CODE_TOO_LARGE, "more than %d lines", LINES_MAX);
+			return error_set(error, CODE_TOO_LARGE, "the file has more than %d lines",
+			                 LINES_MAX);
 		struct block *line = &reader->tree->root[++reader->count];
 		line->words = reader->tree->words + reader->tree->word_count;
 		line->line = *reader->origin;
@@ -303,7 +304,8 @@ static enum code open_block(struct reader *reader, struct error *error)
 	if (block == NULL)
 		return error_set(error, CODE_INVALID, "a '{' has no keyword before it");
 	if (reader->depth == DEPTH_MAX)
-		return error_set(error, CODE_TOO_LARGE, "more than %d nested blocks", DEPTH_MAX);
+		return error_set(error, CODE_TOO_LARGE, "the file has more than %d nested blocks",
+		                 DEPTH_MAX);
 	reader->open[++reader->depth] = block;
 	reader->end[reader->depth] = &block->inner;
 	reader->line = reader->last = NULL;

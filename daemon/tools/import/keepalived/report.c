@@ -16,11 +16,13 @@ enum { ADVICE_MAX = 128, SEEN_MAX = 4 * LINES_MAX, WORD_LENGTH = 500 };
 static const char NEEDLESS[] = "No equivalent, and none is needed";
 static const char UNKNOWN[] =
     "Left out, as this is not valid here or not known; keepalived.conf(5) says what it did";
-static const char REPEATED[] = "Left out, as it is repeated and another line counts";
+static const char REPEATED[] =
+    "Left out, as this setting is repeated and another line takes effect";
 static const char UNREAD[] = "Left out, as no host reads this line or uses this parameter";
 static const char UNTRACKED[] =
-    "Left out, as nothing tracks it, it is repeated, or it cannot be translated";
-static const char UNDEFINED[] = "Left out, as it has no definition that can be translated";
+    "Left out, as no instance tracks this check, it is repeated, or it cannot be translated";
+static const char UNDEFINED[] =
+    "Left out, as the tracked item has no definition that can be translated";
 static const char MAIL[] = "To get mail, set 'notify' in [cluster] to "
 			   "/usr/share/failoverd/notify-mail: see failoverd-notify(7)";
 static const char LVS[] =
@@ -28,10 +30,12 @@ static const char LVS[] =
     "and without vrrp_instance, as a resource of type service with unit = keepalived.service; or "
     "use a proxy";
 static const char EVENTS[] = "See `failoverd history`, and 'notify' in failoverd.ini(5)";
-static const char HOOK[] = "Run it from a systemd unit that failoverd.service is ordered after";
+static const char HOOK[] =
+    "Run this script from a systemd unit that failoverd.service is ordered after";
 static const char SILENCE[] =
     "A lost host is noticed by its heartbeats: see TIMING in failoverd.ini(5)";
-static const char LISTS[] = "Not read: write its lines out, and import the file again";
+static const char LISTS[] =
+    "Not read: write out the lines that this generates, and import the file again";
 static const char STATIC[] = "Not part of a role: add it to the network configuration of each host";
 static const char ANSWERS[] = "The owner always accepts packets for its addresses here: drop them "
 			      "in a firewall if it must not";
@@ -73,7 +77,7 @@ static const struct advice keywords[] = {
     {"*notify_priority_changes", EVENTS},
     {"authentication", NO_PASSWORD},
     {"auth_hmac", NO_PASSWORD},
-    {"use_ipvlan", "The address is on the interface itself"},
+    {"use_ipvlan", "failoverd puts the address on the interface itself, not on an ipvlan"},
     {"use_vmac*",
      "An address has a virtual MAC address only if the first file says so and gives it no 'dev'"},
     {"vrf", "An interface in a VRF is not supported"},
@@ -82,7 +86,7 @@ static const struct advice keywords[] = {
     {"strict_mode", ANSWERS},
     {"dont_track_primary", "A node cannot have an address whose interface has no carrier, unless "
                            "the resource has 'critical = no'"},
-    {"interface_up_down_delays", "A loss of carrier counts at once"},
+    {"interface_up_down_delays", "failoverd reacts to a loss of carrier at once, without a delay"},
     {"track_src_ip", "A node that loses its address is noticed by its heartbeats"},
     {"smtp_*", MAIL},
     {"notification_email*", MAIL},
@@ -102,8 +106,9 @@ static const struct advice keywords[] = {
     {"fork_delay", COUNT},
     {"terminate_delay", COUNT},
     {"param_match", COUNT},
-    {"weight", "Left out, as it is no valid weight, or the lines that track this have their own"},
-    {"init_file", "Left out: failoverd does not write the file"},
+    {"weight", "Left out, as the weight is not valid, or the lines that track this check have "
+               "their own weights"},
+    {"init_file", "Left out: failoverd does not write the tracked file"},
     {"*garp*", ANNOUNCE},
     {"*gna_*", ANNOUNCE},
     {"init_fail", NEEDLESS},

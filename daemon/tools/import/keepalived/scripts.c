@@ -27,11 +27,10 @@ static const char USER[] =
     "A word after the script is its user, here as in keepalived. If it was meant as an argument, "
     "keepalived never ran the script";
 static const char GROUP[] = "The probe runs with the groups of its user";
-static const char UNWRITTEN[] =
-    "This does not fit into a command. Put it into a script, and replace the <...> above with that";
-static const char GUESSED[] =
-    "A host whose file is missing passes the priority of this one to the script. Correct "
-    "'priority=' in notify_state";
+static const char UNWRITTEN[] = "This script does not fit into a command. Put it into a file, and "
+                                "replace the <...> above with that file's path";
+static const char GUESSED[] = "A host whose keepalived file is missing passes this host's priority "
+                              "to the script. Correct 'priority=' in notify_state";
 
 /* --- commands */
 

@@ -450,21 +450,22 @@ static enum code read_json(const cJSON *json, size_t length, struct wsfc *wsfc, 
 		return error_set(error, CODE_INVALID,
 		                 "not JSON; expected what export-wsfc.ps1 writes");
 	if (cJSON_GetObjectItem(json, "Get-ClusterNode") == NULL)
-		return error_set(
-		    error, CODE_INVALID,
-		    "it has no output of Get-ClusterNode; expected what export-wsfc.ps1 writes");
+		return error_set(error, CODE_INVALID,
+		                 "the file has no output of Get-ClusterNode; expected what "
+		                 "export-wsfc.ps1 writes");
 	const size_t size = length * GROWTH + SPARE_BYTES;
 	wsfc->memory = malloc(size);
 	if (wsfc->memory == NULL)
-		return error_set(error, CODE_SYSTEM, "no memory for its %zu bytes", length);
+		return error_set(error, CODE_SYSTEM, "no memory for the export's %zu bytes",
+		                 length);
 	struct reader reader = {.wsfc = wsfc, .at = wsfc->memory, .end = wsfc->memory + size};
 	read_all(&reader, json);
 	if (!reader.is_full)
 		return CODE_OK;
 	wsfc_free(wsfc);
 	return error_set(error, CODE_TOO_LARGE,
-	                 "it describes more than %d objects; delete those of roles that failoverd "
-	                 "is not for, such as virtual machines",
+	                 "the file describes more than %d objects; delete those of roles that "
+	                 "failoverd is not for, such as virtual machines",
 	                 WSFC_OBJECTS_MAX);
 }
 
@@ -473,11 +474,13 @@ enum code wsfc_read(const uint8_t *bytes, size_t length, struct wsfc *wsfc, stru
 	memset(wsfc, 0, sizeof *wsfc);
 	wsfc->cluster.name = "";
 	if (length > WSFC_FILE_BYTES)
-		return error_set(error, CODE_TOO_LARGE, "%zu bytes; at most %d are read", length,
+		return error_set(error, CODE_TOO_LARGE,
+		                 "the export has %zu bytes; at most %d are read", length,
 		                 WSFC_FILE_BYTES);
 	char *text = malloc(encoding_room(length));
 	if (text == NULL)
-		return error_set(error, CODE_SYSTEM, "no memory for its %zu bytes", length);
+		return error_set(error, CODE_SYSTEM, "no memory for the export's %zu bytes",
+		                 length);
 	const size_t used = encoding_to_utf8(bytes, length, text);
 	cJSON *json = cJSON_ParseWithLength(text, used);
 	if (cJSON_IsObject(json))

@@ -60,12 +60,13 @@ enum code import_wsfc(struct import *import, const struct wsfc *wsfc, struct err
 	}
 	write_lost(import);
 	if (!unused_remark(&import->sheet, wsfc->json))
-		return error_set(error, CODE_SYSTEM, "no memory for the list of its values");
+		return error_set(error, CODE_SYSTEM,
+		                 "no memory for the list of the export's values");
 	if (!sheet_is_whole(&import->sheet))
-		return error_set(error, CODE_TOO_LARGE,
-		                 "its roles need more than the %d bytes that a configuration may "
-		                 "have",
-		                 CONFIG_FILE_BYTES);
+		return error_set(
+		    error, CODE_TOO_LARGE,
+		    "the imported roles need more than the %d bytes that a configuration may have",
+		    CONFIG_FILE_BYTES);
 	return CODE_OK;
 }
 
@@ -510,11 +511,10 @@ static void write_parts(struct import *import, const struct wsfc_role *role)
 		if (part->name == NULL)
 			continue;
 		if (part->is_written)
-			sheet_remark(
-			    &import->sheet,
-			    "\"%.100s\" of \"%.100s\": the resource %s of an earlier role; "
-			    "other settings of its own are not used.",
-			    part->source->name, role->group->name, part->name);
+			sheet_remark(&import->sheet,
+			             "\"%.100s\" of \"%.100s\": this is the resource %s of an "
+			             "earlier role; other settings of its own are not used.",
+			             part->source->name, role->group->name, part->name);
 		else
 			part_write(import, role, part);
 	}
@@ -559,7 +559,8 @@ void import_group(struct import *import, const struct wsfc_object *group)
 	else if (!has_program(&role))
 		remark_all(import, &role);
 	else if (import->role_count == ROLES_MAX)
-		sheet_remark(&import->sheet, "Role \"%.100s\": left out, as there are at most %d.",
+		sheet_remark(&import->sheet,
+		             "Role \"%.100s\": left out, as there are at most %d roles.",
 		             group->name, ROLES_MAX);
 	else
 		import_role(import, &role);

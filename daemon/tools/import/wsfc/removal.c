@@ -54,7 +54,8 @@ static bool is_kept_service(const struct import *import, const struct part *part
 
 static void keep(struct import *import, struct wsfc_role *role, struct part *part)
 {
-	static const struct kind needed = {"", FATE_STAYS, "a resource that stays depends on it"};
+	static const struct kind needed = {
+	    "", FATE_STAYS, "a resource that stays in the Windows cluster depends on it"};
 	if (part->is_kept)
 		return;
 	part->is_kept = true;
@@ -124,10 +125,11 @@ void removal_write(struct sheet *sheet, const struct wsfc_role *role)
 		const struct part *part = &role->parts[i];
 		has_rest |= part->is_kept;
 		if (is_program(part) && part->name == NULL) {
-			sheet_comment(sheet,
-			              "Incomplete: \"%.100s\" is not in it. Complete this role, or "
-			              "delete it here, before you change the Windows cluster.",
-			              part->source->name);
+			sheet_comment(
+			    sheet,
+			    "Incomplete: \"%.100s\" is not in this role. Complete this role, or "
+			    "delete it here, before you change the Windows cluster.",
+			    part->source->name);
 			return;
 		}
 	}

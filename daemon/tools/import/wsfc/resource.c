@@ -507,8 +507,8 @@ static void write_probe(struct sheet *sheet, const struct wsfc_role *role)
 {
 	const char *address = address_of(role);
 	const bool is_ipv6 = strchr(address, ':') != NULL;
-	sheet_comment(sheet, "As in the Windows cluster, its end is noticed within seconds. To "
-	                     "notice a closed port, too:");
+	sheet_comment(sheet, "As in the Windows cluster, an exit of the service or program is "
+	                     "noticed within seconds. To notice a closed port, too:");
 	sheet_verbatim(sheet, "probe       = tcp %s%.60s%s:PORT", is_ipv6 ? "[" : "", address,
 	               is_ipv6 ? "]" : "");
 }

@@ -38,7 +38,7 @@ static const struct known table[] = {
     {"cluster", "MinimumPreemptorPriority", "1", "see priority in failoverd.ini(5)"},
 
     {"group", "PersistentState", "1",
-     "it was offline and starts automatically here; `failoverd stop` keeps it down"},
+     "the group was offline and starts automatically here; `failoverd stop` keeps it down"},
     {"group", "FailoverPeriod", "6", "failoverd does not give up; failover_limit makes it slower"},
     {"group", "FailoverThreshold", "4294967295",
      "failoverd does not give up; failover_limit makes it slower"},
@@ -53,7 +53,7 @@ static const struct known table[] = {
      "the end of a process is noticed at once; a probe checks whether it answers"},
     {"resource", "IsAlivePollInterval", "60000|4294967295",
      "the end of a process is noticed at once; a probe checks whether it answers"},
-    {"resource", "PersistentState", "1", "it was offline and starts with its role here"},
+    {"resource", "PersistentState", "1", "the resource was offline and starts with its role here"},
 
     {"IP Address", "Address", EVERY, NULL},
     {"IP Address", "SubnetMask", EVERY, NULL},
@@ -75,7 +75,7 @@ static const struct known table[] = {
     {"Network Name", "HostRecordTTL", "1200", "see ttl in failoverd-resource-dns(5)"},
     {"Network Name", "RegisterAllProvidersIP", "0", NULL},
     {"Network Name", "PublishPTRRecords", "0", NULL},
-    {"Network Name", "Aliases", "", "give each a DNS record and an SPN"},
+    {"Network Name", "Aliases", "", "give each alias a DNS record and an SPN"},
     {"Network Name", "RemapPipeNames", "0", NULL},
     {"Network Name", "ADAware", EVERY, NULL},
     {"Network Name", "CreatingDC", EVERY, NULL},
@@ -92,7 +92,8 @@ static const struct known table[] = {
     {"Generic Application", "CommandLine", EVERY, NULL},
     {"Generic Application", "CurrentDirectory", EVERY, NULL},
     {"Generic Application", "AppInstanceRegistration", "0", NULL},
-    {"Generic Application", "InteractWithDesktop", "0", "what a service starts has no desktop"},
+    {"Generic Application", "InteractWithDesktop", "0",
+     "a program that a service starts has no desktop"},
     {"Generic Application", "UseNetworkName", "0", "the program sees the name of its host"},
 
     {"Physical Disk", "*", EVERY, NULL},

@@ -202,7 +202,8 @@ bool unused_remark(struct sheet *sheet, const cJSON *json)
 		    "part, each with its lines. Most are states, or defaults of Windows; look for "
 		    "those that you have set. Three dots stand for what may be secret.");
 	if (list->surplus > 0)
-		sheet_remark(sheet, "Left, and too many to list: %lu values from line %d on.",
+		sheet_remark(sheet,
+		             "Left unused, and too many to list: %lu values from line %d on.",
 		             (unsigned long)list->surplus, list->surplus_line);
 	write_entries(sheet, list->entries, list->entries + list->count);
 	free(list);
