@@ -204,5 +204,5 @@ const struct subcommand command_directory = {
     .run = run_directory,
     .summary = "make or check the directory for the programs",
     .details = "The Windows installer runs this check on the program directory. Exit code 1: other "
-               "users could change the directory.",
+	       "users could change the directory.",
 };

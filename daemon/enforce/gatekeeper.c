@@ -510,9 +510,13 @@ static void report(const struct gatekeeper *keeper, uint8_t role, bool is_silenc
 	char release[SPAN_TEXT_BYTES];
 
 	span_text((is_silenced ? timing_gated(setup->timing) : setup->timing).release, release);
-	log_write(keeper->settings.log, is_silenced ? LEVEL_INFO : LEVEL_WARNING,
-	          "%s: %s packet gate here, so its release is %s", setup->roles[role].name,
-	          is_silenced ? "behind the" : "no", release);
+	log_write(
+	    keeper->settings.log, is_silenced ? LEVEL_INFO : LEVEL_WARNING,
+	    is_silenced
+		? "%s: the packet gate silences the role on this node, so its release time is %s"
+		: "%s: no packet gate here silences the role, so it has the full release time of "
+	          "%s",
+	    setup->roles[role].name, release);
 }
 
 /* The first result counts as a change even without a gate, because the previous worker may have had

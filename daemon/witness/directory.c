@@ -86,7 +86,7 @@ static enum code check_identity(const struct store_place *place, struct error *e
 	           : error_set(
 			 error, CODE_INVALID,
 			 "the directory has a different identity from `id` in the configuration: "
-	                 "another directory is mounted there, or it belongs to another cluster");
+			 "another directory is mounted there, or it belongs to another cluster");
 }
 
 static enum code enter(const struct store_place *place, struct error *error)

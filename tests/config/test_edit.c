@@ -158,8 +158,9 @@ START_TEST(a_retired_key_needs_force)
 {
 	begin_rename();
 	edit.retired_key = (struct error){.code = CODE_INVALID, .text = "a key was retired"};
-	assert_refused(EDIT_NEEDS_FORCE, "a key was retired: use a file that does not list it, "
-	                                 "unless its secret key is still to be trusted");
+	assert_refused(EDIT_NEEDS_FORCE,
+	               "a key was retired: use a configuration file that does not list that key, "
+	               "unless its secret key is still to be trusted");
 }
 END_TEST
 

@@ -42,7 +42,7 @@ START_TEST(timeout_that_does_not_fit_is_refused_with_what_to_change)
 		const char *says;
 	} cases[] = {
 	    {20, 200, 50, 0, "no watchdog is fast enough for a lease of 200ms"},
-	    {200, 2000, 500, 3, "a timeout of 3s resets a host too late"},
+	    {200, 2000, 500, 3, "a watchdog timeout of 3s resets a host too late"},
 	    {200, 2000, 500, 3, "at most 2s (lease"},
 	    {100, 2000, 250, 2,
 	     "a watchdog with a timeout of 2s fires late; at least 280ms is needed"},

@@ -99,7 +99,8 @@ START_TEST(what_is_no_export_is_refused)
 	} cases[] = {
 	    {"", "not JSON; expected what export-wsfc.ps1 writes"},
 	    {"[cluster]\n", "not JSON; expected what export-wsfc.ps1 writes"},
-	    {"{}", "it has no output of Get-ClusterNode; expected what export-wsfc.ps1 writes"},
+	    {"{}",
+	     "the file has no output of Get-ClusterNode; expected what export-wsfc.ps1 writes"},
 	};
 	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
 		struct output *output = golden_allocate(sizeof *output);

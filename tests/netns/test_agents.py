@@ -222,7 +222,7 @@ def test_an_owner_that_is_cut_off_unmounts_before_it_is_back(make, tmp_path):
     cluster.wait_for(lambda: where(cluster, shows) == ["beta"], "alpha has unmounted", PATIENCE)
     cluster.heal()
     cluster.settle(timeout=PATIENCE)
-    assert "the result of status is unknown" not in cluster.log("alpha")
+    assert "the result of the status command is unknown" not in cluster.log("alpha")
 
 
 @pytest.mark.parametrize("row", SERVICES, ids=lambda row: row[1])

@@ -59,7 +59,7 @@ def test_why_on_another_member_knows_the_back_off_of_a_family_that_came_back(mak
         cluster.must("w1", "clear", "server", old)
     break_server(cluster, tmp_path)
 
-    reason = "ip stays on alpha without server: it came back recently, and moves to beta in "
+    reason = "ip stays on alpha without server: the role came back recently, and moves to beta in "
     wait_for_text(cluster, reason, "why", "server")
 
 
@@ -70,7 +70,9 @@ def test_a_follower_without_influence_is_retried_where_its_leader_is(make, tmp_p
     epoch = cluster.status("w1").epoch("ip")
 
     break_server(cluster, tmp_path)
-    reason = "ip stays on alpha without server: beta could run both, but `influence = no` is set"
+    reason = (
+        "ip stays on alpha without server: beta could run both roles, but `influence = no` is set"
+    )
     for screen in (["status"], ["why", "server"]):
         wait_for_text(cluster, reason, *screen)
     (tmp_path / A).unlink()

@@ -157,7 +157,7 @@ def test_what_the_cluster_survives_is_told_before_and_after_a_failure(asked):
 
     asked.wait_for(lambda: problems().startswith("gamma: it is unreachable"), "gamma is missed")
     code, out, _ = asked.command("alpha", "quorum")
-    assert code == 6 and "the loss of one more loses quorum" in out
+    assert code == 6 and "the loss of one more voter loses quorum" in out
     asked.power_on("gamma")
     asked.settle()
 

@@ -141,7 +141,7 @@ def test_another_command_starts_over(roll):
     code, text = roll.finish(f'test "$1" = beta && exit 3; {COMMAND}')
 
     assert code == 1
-    assert "it had a different command or different members" in text
+    assert "the earlier roll had a different command or different members" in text
     assert "may have left beta paused" in text and "exit code 3" in text
     roll.file.write_text("{")
     code, text = roll.finish()

@@ -198,7 +198,7 @@ POINTS = {
     ),
     "service principal names": (
         """Fake Get-CimInstance @{ PartOfDomain = $true; Name = 'HOST' }; Fake Get-ToolResult `
-           (Ran 0 'spn: no account has this name') `
+           (Ran 0 'spn: no account has this service principal name') `
            (Ran 0 'spn: belongs to HOST$; runs as localsystem')""",
         "HOST$>other",
     ),

@@ -114,26 +114,26 @@ START_TEST(a_number_that_no_cluster_reaches_is_refused)
 	page.roles[0].top = EPOCH_MAX;
 	believed(&page);
 	page.roles[0].top = EPOCH_MAX + 1;
-	refused(&page, "role 0: an epoch that no cluster reaches");
+	refused(&page, "role 0 in the heartbeat: an epoch that no cluster reaches");
 	page = page_with_role();
 	page.roles[0].record.epoch = UINT64_MAX;
-	refused(&page, "role 0: an epoch that no cluster reaches");
+	refused(&page, "role 0 in the heartbeat: an epoch that no cluster reaches");
 	page = page_crowded();
 	page.echoes[2].stamp.incarnation = UINT32_MAX - 1;
-	refused(&page, "echo 2: incarnation 4294967294");
+	refused(&page, "echo 2 in the heartbeat: impossible incarnation 4294967294");
 	page = page_plain();
 	page.has_clock = true;
 	page.clock.ns = CLOCK_MAX_NS;
 	believed(&page);
 	page.clock.ns++;
-	refused(&page, "the clock is out of range");
+	refused(&page, "the heartbeat's clock is out of range");
 	page.clock.ns = -1;
-	refused(&page, "the clock is out of range");
+	refused(&page, "the heartbeat's clock is out of range");
 	page = page_plain();
 	page.disarm = (struct disarm_report){.counter = 1, .by = 1, .left_ms = DISARM_MAX_MS};
 	believed(&page);
 	page.disarm.left_ms++;
-	refused(&page, "disarm: for 86400001 ms");
+	refused(&page, "cluster maintenance for 86400001 ms");
 	/* Whoever heard these would repeat them, on pages that nobody takes. */
 	page = page_plain();
 	page.stamp.incarnation = INCARNATION_MAX;
@@ -144,10 +144,10 @@ START_TEST(a_number_that_no_cluster_reaches_is_refused)
 	page.roles[0].holder = 1;
 	page.roles[0].granted = 1;
 	page.roles[0].by = (struct stamp){UINT32_MAX, 1};
-	refused(&page, "role 0: grant at epoch 0 or by nothing");
+	refused(&page, "role 0 in the heartbeat: grant at epoch 0 or by nothing");
 	page = page_fenced();
 	page.fenced[1].incarnation = UINT32_MAX;
-	refused(&page, "fenced 1: incarnation 4294967295");
+	refused(&page, "fenced 1 in the heartbeat: impossible incarnation 4294967295");
 }
 END_TEST
 
@@ -156,7 +156,7 @@ START_TEST(an_echo_names_another_member_once_with_something_heard)
 	struct heartbeat page = page_crowded();
 
 	page.echoes[3].member = page.echoes[1].member;
-	refused(&page, "echo 3: same member as echo 1");
+	refused(&page, "echo 3 in the heartbeat: same member as echo 1");
 	page = page_crowded();
 	page.echoes[3].member = page.sender;
 	refused(&page, "echo 3");
@@ -164,13 +164,13 @@ START_TEST(an_echo_names_another_member_once_with_something_heard)
 	refused(&page, "echo 3");
 	page = page_crowded();
 	page.echoes[0].stamp.incarnation = 0;
-	refused(&page, "echo 0: incarnation 0");
+	refused(&page, "echo 0 in the heartbeat: impossible incarnation 0");
 	page = page_crowded();
 	page.echoes[0].paths[2].loss_percent = 101;
-	refused(&page, "echo 0: path 2: loss");
+	refused(&page, "echo 0 in the heartbeat: path 2: impossible loss");
 	page = page_crowded();
 	page.echoes[0].path_count = PATHS_MAX + 1;
-	refused(&page, "echo 0: 5 paths");
+	refused(&page, "echo 0 in the heartbeat: 5 paths");
 }
 END_TEST
 
@@ -179,21 +179,21 @@ START_TEST(a_request_names_what_its_kind_needs)
 	struct heartbeat page = page_crowded();
 
 	page.requests[1].id = 0;
-	refused(&page, "request 1: id 0");
+	refused(&page, "request 1 in the heartbeat: id 0");
 	page.requests[1].id = page.requests[0].id;
-	refused(&page, "request 1: same id as request 0");
+	refused(&page, "request 1 in the heartbeat: same id as request 0");
 	page = page_crowded();
 	page.requests[1].kind = (enum request_kind)REQUEST_KINDS;
-	refused(&page, "request 1: unknown kind");
+	refused(&page, "request 1 in the heartbeat: unknown kind");
 	page.requests[1].kind = REQUEST_STOP;
 	page.requests[1].role = 0;
-	refused(&page, "request 1: stop without a role");
+	refused(&page, "request 1 in the heartbeat: stop without a role");
 	page.requests[1].kind = REQUEST_PAUSE;
 	believed(&page);
 	page.requests[1].target = 0;
-	refused(&page, "request 1: pause without a member");
+	refused(&page, "request 1 in the heartbeat: pause without a member");
 	page.requests[1].role = 1;
-	refused(&page, "request 1: pause with a role");
+	refused(&page, "request 1 in the heartbeat: pause with a role");
 }
 END_TEST
 
@@ -208,13 +208,13 @@ START_TEST(an_answer_is_to_one_request_of_somebody)
 	refused(&page, "answer 1");
 	page = page_crowded();
 	page.answers[1].requester = page.answers[0].requester;
-	refused(&page, "answer 1: same request as answer 0");
+	refused(&page, "answer 1 in the heartbeat: same request as answer 0");
 	page = page_crowded();
 	page.answers[1].verdict = (enum verdict)VERDICTS;
-	refused(&page, "answer 1: unknown verdict");
+	refused(&page, "answer 1 in the heartbeat: unknown verdict");
 	page = page_crowded();
 	page.answers[1].detail = UNFIT_REASONS;
-	refused(&page, "answer 1: unknown reason");
+	refused(&page, "answer 1 in the heartbeat: unknown reason");
 }
 END_TEST
 
@@ -231,41 +231,41 @@ START_TEST(a_role_report_contradicting_itself_is_refused)
 	struct heartbeat page = page_with_role();
 
 	page.roles[0].role = 0;
-	refused(&page, "role 0: id 0");
+	refused(&page, "role 0 in the heartbeat: id 0");
 	page = page_with_role();
 	page.roles[page.role_count++] = role_largest(20);
-	refused(&page, "role 1: same role as role 0");
+	refused(&page, "role 1 in the heartbeat: same role as role 0");
 	page = page_with_role();
 	page.roles[0].claim = CLAIM_HOLDING;
-	refused(&page, "role 0: holding and names a successor");
+	refused(&page, "role 0 in the heartbeat: holding and names a successor");
 	page.roles[0].successor = 0;
 	believed(&page);
 	page.roles[0].claim_epoch = 0;
-	refused(&page, "role 0: holding at epoch 0");
+	refused(&page, "role 0 in the heartbeat: holding at epoch 0");
 	page.roles[0].is_candidate = false;
-	refused(&page, "role 0: holding, but no candidate");
+	refused(&page, "role 0 in the heartbeat: holding, but the sender is no candidate");
 	page = page_with_role();
 	page.roles[0].granted = 0;
-	refused(&page, "role 0: grant");
+	refused(&page, "role 0 in the heartbeat: grant");
 	page = page_with_role();
 	page.roles[0].by.incarnation = 0;
-	refused(&page, "role 0: grant");
+	refused(&page, "role 0 in the heartbeat: grant");
 	page = page_with_role();
 	page.roles[0].is_candidate = false;
-	refused(&page, "role 0: a successor, but no candidate");
+	refused(&page, "role 0 in the heartbeat: a successor, but the sender is no candidate");
 	page.roles[0].successor = 0;
-	refused(&page, "role 0: placed, but no candidate");
+	refused(&page, "role 0 in the heartbeat: placed, but the sender is no candidate");
 	page.roles[0].placed = false;
-	refused(&page, "role 0: a penalty, but no candidate");
+	refused(&page, "role 0 in the heartbeat: a penalty, but the sender is no candidate");
 	page.roles[0].penalty = 0;
 	page.roles[0].readiness = READINESS_DISK;
-	refused(&page, "role 0: not ready, but no candidate");
+	refused(&page, "role 0 in the heartbeat: not ready, but the sender is no candidate");
 	page.roles[0].readiness = READY;
 	believed(&page);
 	page.roles[0].holder = 0;
-	refused(&page, "role 0: grant to no member");
+	refused(&page, "role 0 in the heartbeat: grant to no member");
 	page.roles[0].granted = 0;
-	refused(&page, "role 0: grant to no member");
+	refused(&page, "role 0 in the heartbeat: grant to no member");
 	page.roles[0].by = (struct stamp){0, 0};
 	believed(&page);
 }
@@ -276,16 +276,16 @@ START_TEST(a_role_report_with_a_value_nobody_knows_is_refused)
 	struct heartbeat page = page_with_role();
 
 	page.roles[0].claim = (enum claim_state)CLAIM_STATES;
-	refused(&page, "role 0: unknown claim");
+	refused(&page, "role 0 in the heartbeat: unknown claim");
 	page = page_with_role();
 	page.roles[0].unfit = (enum unfit)UNFIT_REASONS;
-	refused(&page, "role 0: unknown reason");
+	refused(&page, "role 0 in the heartbeat: unknown reason");
 	page = page_with_role();
 	page.roles[0].phase = (enum role_phase)ROLE_PHASES;
-	refused(&page, "role 0: unknown phase");
+	refused(&page, "role 0 in the heartbeat: unknown phase");
 	page = page_with_role();
 	page.roles[0].record.wanted = (enum wanted)2;
-	refused(&page, "role 0: unknown wanted");
+	refused(&page, "role 0 in the heartbeat: unknown wanted");
 }
 END_TEST
 
@@ -387,20 +387,20 @@ START_TEST(a_repeated_entry_is_found_in_the_middle_of_any_list)
 	struct heartbeat page = page_crowded();
 
 	page.echoes[2] = page.echoes[1];
-	refused(&page, "echo 2: same member as echo 1");
+	refused(&page, "echo 2 in the heartbeat: same member as echo 1");
 	page = page_crowded();
 	page.requests[2] = page.requests[1];
-	refused(&page, "request 2: same id as request 1");
+	refused(&page, "request 2 in the heartbeat: same id as request 1");
 	page = page_crowded();
 	page.answers[2] = page.answers[1];
-	refused(&page, "answer 2: same request as answer 1");
+	refused(&page, "answer 2 in the heartbeat: same request as answer 1");
 	page = page_fenced();
 	page.fenced[2] = page.fenced[1];
-	refused(&page, "fenced 2: same member as fenced 1");
+	refused(&page, "fenced 2 in the heartbeat: same member as fenced 1");
 	page = page_with_role();
 	page.roles[page.role_count++] = role_largest(21);
 	page.roles[page.role_count++] = role_largest(21);
-	refused(&page, "role 2: same role as role 1");
+	refused(&page, "role 2 in the heartbeat: same role as role 1");
 }
 END_TEST
 
@@ -415,7 +415,7 @@ START_TEST(brief_reports_may_come_in_any_order_but_each_only_once)
 	page.role_count++;
 	for (size_t i = 0; i < sizeof numbers; i++) {
 		page.roles[sizeof numbers].number = numbers[i];
-		refused(&page, "role 4: same role");
+		refused(&page, "role 4 in the heartbeat: same role");
 	}
 }
 END_TEST
@@ -448,7 +448,7 @@ START_TEST(only_a_claim_can_be_gated)
 
 	page.roles[0].successor = 0;
 	page.roles[0].gated = true;
-	refused(&page, "role 0: gated, but has no claim");
+	refused(&page, "role 0 in the heartbeat: gated, but has no claim");
 	page.roles[0].claim = CLAIM_SEEKING;
 	believed(&page);
 }
@@ -459,7 +459,7 @@ START_TEST(only_a_candidate_has_a_copy)
 	struct heartbeat page = page_with_role();
 
 	page.roles[0] = (struct role_report){.role = 1, .copy = {.state = COPY_EMPTY}};
-	refused(&page, "role 0: a copy, but no candidate");
+	refused(&page, "role 0 in the heartbeat: a copy, but the sender is no candidate");
 	page.roles[0].is_candidate = true;
 	believed(&page);
 }
@@ -477,7 +477,7 @@ START_TEST(a_free_vote_has_no_part_of_a_grant)
 
 	for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
 		page.roles[0] = rows[i];
-		refused(&page, "role 0: grant to no member");
+		refused(&page, "role 0 in the heartbeat: grant to no member");
 	}
 }
 END_TEST

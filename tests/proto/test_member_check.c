@@ -59,7 +59,7 @@ START_TEST(a_step_names_the_rule_it_broke)
 	ck_assert_ptr_null(out.broken);
 	owner()->roles[0].stored.counter = owner()->roles[0].record.counter + 1;
 	member_step(owner(), &event, &out);
-	ck_assert_str_eq(out.broken, "the disk knows nothing newer");
+	ck_assert_str_eq(out.broken, "the state on disk is not newer than the state in memory");
 }
 END_TEST
 
@@ -102,7 +102,7 @@ START_TEST(a_seeker_that_does_not_give_up_is_named)
 	claim()->state = CLAIM_SEEKING;
 	owner()->roles[0].phase = PHASE_DOWN;
 	claim()->policy.deadline = owner()->now;
-	expect("a seeker withdraws in time");
+	expect("a node that seeks votes withdraws in time");
 }
 END_TEST
 
@@ -119,7 +119,7 @@ END_TEST
 START_TEST(a_disk_that_knows_the_future_is_named)
 {
 	owner()->roles[0].stored.counter = owner()->roles[0].record.counter + 1;
-	expect("the disk knows nothing newer");
+	expect("the state on disk is not newer than the state in memory");
 	owner()->roles[0].stored = owner()->roles[0].record;
 	owner()->persisted = owner()->write_seq + 1;
 	expect("nothing is stored that was not asked for");
@@ -175,10 +175,10 @@ START_TEST(memory_that_cannot_be_right_is_named)
 	kept.roles[0].claim = (enum claim_state)CLAIM_STATES;
 	ck_assert_str_eq(kept_check(&kept, now), "the kept states are valid");
 	kept.roles[0].claim = CLAIM_NONE;
-	ck_assert_str_eq(kept_check(&kept, now), "what is up has an epoch");
+	ck_assert_str_eq(kept_check(&kept, now), "a role that is up has an epoch");
 	member_keep(owner(), &kept);
 	kept.roles[0].top = kept.roles[0].granted - 1;
-	ck_assert_str_eq(kept_check(&kept, now), "a granted epoch is covered by top");
+	ck_assert_str_eq(kept_check(&kept, now), "no granted epoch exceeds the voter's top epoch");
 	member_keep(owner(), &kept);
 	kept.roles[0].renewed_at.ns = now.ns + 1;
 	ck_assert_str_eq(kept_check(&kept, now), "a promise was renewed before now");

@@ -33,10 +33,12 @@ START_TEST(an_epoch_that_could_be_given_again_is_named)
 {
 	struct voter voter = good();
 	voter.granted = voter.top + 1;
-	ck_assert_str_eq(voter_check(&voter, now), "a granted epoch is covered by top");
+	ck_assert_str_eq(voter_check(&voter, now),
+	                 "no granted epoch exceeds the voter's top epoch");
 	voter = good();
 	voter.seen = voter.top - 1;
-	ck_assert_str_eq(voter_check(&voter, now), "top is covered by what was seen");
+	ck_assert_str_eq(voter_check(&voter, now),
+	                 "the voter's top epoch does not exceed the highest epoch seen");
 }
 END_TEST
 

@@ -150,16 +150,16 @@ START_TEST(a_section_of_the_fenced_that_makes_no_sense_is_refused)
 	body_refused(&body, "fenced: cut short");
 	body = whole;
 	memset(body.bytes + first, 0, 8);
-	body_refused(&body, "fenced 0: no member");
+	body_refused(&body, "fenced 0 in the heartbeat: no member");
 	body = whole;
 	memcpy(body.bytes + first, "\0\0\0\0\0\0\0\2", 8);
-	body_refused(&body, "fenced 0: no member or the sender");
+	body_refused(&body, "fenced 0 in the heartbeat: no member or the sender");
 	body = whole;
 	memset(body.bytes + first + 8, 0, 4);
-	body_refused(&body, "fenced 0: incarnation 0");
+	body_refused(&body, "fenced 0 in the heartbeat: impossible incarnation 0");
 	body = whole;
 	memcpy(body.bytes + first + WIRE_FENCED_BYTES, body.bytes + first, 8);
-	body_refused(&body, "fenced 1: same member as fenced 0");
+	body_refused(&body, "fenced 1 in the heartbeat: same member as fenced 0");
 }
 END_TEST
 
@@ -195,7 +195,7 @@ START_TEST(another_magic_or_major_version_is_refused)
 	body_refused(&body, "head: not a page");
 	body = body_of(&page);
 	body.bytes[4] = WIRE_MAJOR + 1;
-	body_refused(&body, "head: major version 3");
+	body_refused(&body, "head: the heartbeat has major version 3");
 }
 END_TEST
 
@@ -229,7 +229,7 @@ START_TEST(a_faulty_last_section_is_refused_with_its_reason)
 	    {2, {200, 0, 3}, "section of kind 200: cut short"},
 	    {9, {8, 0, 9, [11] = IDENTITIES_MAX + 1}, "for one role, at most"},
 	    {7, {13, 0, 7}, "brief: cut short"},
-	    {17, {14, 0, 17}, "dropouts: the report names no member"},
+	    {17, {14, 0, 17}, "dropouts: the heartbeat's dropout report names no member"},
 	    {14, {15, 0, 14, [VOTERS_AT] = 0}, "generation: 0 voters"},
 	    {14, {15, 0, 14, [VOTERS_AT] = MEMBERS_MAX + 1}, "generation: 17 voters"},
 	    {14, {15, 0, 14, [VOTERS_AT] = MEMBERS_MAX}, "generation: cut short"},

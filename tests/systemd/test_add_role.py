@@ -399,7 +399,7 @@ def test_a_killed_command_can_be_repeated_and_the_role_ends_up_on_its_first_node
     words = ("killed", "10.77.0.155")
     kill_before(cluster, "switch", *words)
     assert len({text for text, _ in files(cluster).values()}) == 2
-    assert "add-role: the command has not finished" in cluster.command("alpha", "check")[1]
+    assert "`config add-role` has not finished" in cluster.command("alpha", "check")[1]
     cluster.wait_for(lambda: states(cluster, "killed")[1][0] == "active", "beta runs it", LONG)
     report = add(cluster, *words)
     assert report["changed"] and report["owner"] == "alpha", report
@@ -428,7 +428,7 @@ def test_a_service_that_was_started_by_hand_in_between_is_put_back_there_alone(c
 def test_a_repetition_finishes_a_command_that_was_killed_at_its_end(cluster):
     words = ("late", "10.77.0.164", "--nodes", "beta,alpha")
     kill_before(cluster, "keep", *words)
-    assert "add-role: the command has not finished" in cluster.command("alpha", "check")[1]
+    assert "`config add-role` has not finished" in cluster.command("alpha", "check")[1]
     assert add(cluster, *words)["owner"] == "beta"
     assert not any(left for _, left in files(cluster).values())
 

@@ -604,7 +604,8 @@ def test_services_can_be_started_without_root(unit):
     try:
         unit.wait_for(
             lambda: (
-                "ok       other permission: its user may start and stop it" in rows(unit, resource)
+                "ok       other permission: the resource's user may start and stop the unit"
+                in rows(unit, resource)
             ),
             "the rule is in force",
         )

@@ -393,7 +393,7 @@ static void check_fabric(struct check *check, const struct config_fence *fence)
 		problem = "the agent's status proves nothing; remove early_status";
 	else if (!has_fenced_role(&config->setup, fence->member))
 		problem = "this agent protects only roles with fence = before-takeover, and that "
-		          "node has none";
+			  "node has none";
 	if (problem != NULL) {
 		check_missing(check, row, "%s needs unfencing and does not power the node off: %s",
 		              fence_agent_name(fence), problem);

@@ -165,7 +165,7 @@ function Test-Spn {
         Assert-Spn HTTP/nothing.invalid 'cannot ask a domain controller'
         Stop-Point OPEN 'needs a host in a domain; check says that this one is in none'
     }
-    Assert-Spn HTTP/nothing.invalid 'no account has this name'
+    Assert-Spn HTTP/nothing.invalid 'no account has this service principal name'
     Assert-Spn "HOST/$($computer.DNSHostName).$($computer.Domain)" (
         "belongs to .*$($computer.Name).* runs as localsystem")
     'check finds a name that is missing, and one of the computer'

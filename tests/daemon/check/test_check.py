@@ -65,12 +65,12 @@ def with_script(host, text, mode=0o755):
     "text,says",
     [
         (b"#!/nowhere/sh\n", "MISSING  app interpreter: /nowhere/sh: No such file"),
-        (b"#!/bin/sh\r\nexit 0\r\n", "it has Windows line endings"),
+        (b"#!/bin/sh\r\nexit 0\r\n", "the script has Windows line endings"),
         (
             b"#!/usr/bin/env no-such-program\n",
             "MISSING  app interpreter: no-such-program: not found",
         ),
-        (b"exit 0\n", "it has no #! line with an interpreter"),
+        (b"exit 0\n", "the script has no #! line with an interpreter"),
         (b"#! /bin/sh\nexit 0\n", "ok       app interpreter: /bin/sh"),
     ],
 )

@@ -46,7 +46,7 @@ def test_cleanup_ends_what_a_killed_daemon_left(cluster):
     assert result.returncode == DONE and not result.stderr
     assert f"resource app: an earlier daemon left process {pid}: killed" in result.stdout
     assert not runs(pid)
-    assert cleanup(cluster.alpha).stdout == "nothing was left here\n"
+    assert cleanup(cluster.alpha).stdout == "nothing was left running here\n"
 
 
 def test_cleanup_fails_if_it_cannot_examine_the_run_directory(cluster, tmp_path):

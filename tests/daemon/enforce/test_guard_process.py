@@ -329,7 +329,7 @@ def test_guard_and_worker_run_before_ordinary_processes_or_say_why_not(cluster):
             == os.sched_getparam(owner.worker).sched_priority
         )
     else:
-        assert owner.log.count("a busy host may delay it") == 2
+        assert owner.log.count("a busy host may delay the daemon") == 2
     sleeper.kill()
     sleeper.wait(PATIENCE)
 

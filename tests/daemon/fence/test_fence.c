@@ -75,7 +75,7 @@ START_TEST(agent_that_says_off_and_then_on_has_failed)
 	struct fence_fixture *lab = fence_fixture_open();
 	fence_fixture_fake(lab, BETA, "lie", PLENTY_MS);
 	run(lab, BETA);
-	expect(lab, false, "off: reported success, but its status is on");
+	expect(lab, false, "off: the agent reported success, but its status is on");
 	fence_fixture_close(lab);
 }
 END_TEST

@@ -306,9 +306,12 @@ def test_a_start_replaces_all_that_was_there(server, target, records):
     [
         (
             lambda key: key.replace("ZmFp", "YmFp"),
-            "NOTAUTH(BADSIG): it has a different secret for the key",
+            "NOTAUTH(BADSIG): the DNS server has a different secret for the key",
         ),
-        (lambda key: key.replace("failover", "other"), "NOTAUTH(BADKEY): it does not know the key"),
+        (
+            lambda key: key.replace("failover", "other"),
+            "NOTAUTH(BADKEY): the DNS server does not know the key",
+        ),
     ],
 )
 def test_a_wrong_key_is_told(server, tmp_path, change, says):

@@ -144,7 +144,7 @@ def test_an_owner_whose_resource_is_down_is_not_ready(cluster):
     result = alpha.ask("standby")
     assert (result.returncode, result.stdout) == (
         REFUSED,
-        "not ready for web: this host owns it, but it is not up\n",
+        "not ready for web: this host owns the role, but the role is not up\n",
     )
 
 

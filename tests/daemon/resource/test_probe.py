@@ -308,7 +308,10 @@ def test_check_looks_at_what_probes_run_and_computes_when_they_notice(host):
     result = host.check()
     assert result.code == DONE, result.text
     assert "ok       app probe: /bin/true" in result.out, result.out
-    assert "app probes: a resource that does not answer has failed within 14s" in result.out
+    assert (
+        "app probes: a resource that does not answer its probes counts as failed within 14s"
+        in result.out
+    )
     host.write(host.good() + "probe = exec /nowhere/check\nprobe_fall = 1\nprobe_interval = 1s\n")
     result = host.check()
     assert result.code == REFUSED

@@ -433,7 +433,10 @@ def test_a_verb_without_effect_is_repeated_ever_more_slowly_and_its_reason_is_sh
     "fault, reason",
     [
         ("head -c 100000 /dev/urandom; echo; exit", "status failed: printed no state"),
-        ("printf 'state=primary\\nposition=1'; exit", "status failed: did not end its last line"),
+        (
+            "printf 'state=primary\\nposition=1'; exit",
+            "status failed: did not end its last line with a newline",
+        ),
     ],
 )
 def test_a_primary_fails_after_status_fall_runs_without_a_status(pair, fault, reason):

@@ -278,7 +278,7 @@ START_TEST(a_status_that_gives_no_answer_proves_nothing)
 	stage_start(stage, 0, 1);
 	stage_release(stage, 0, 1, false);
 	ck_assert_str_eq(stage_file(stage, "tries", text, sizeof text), "x\nx\n");
-	ck_assert(stage_logged(stage, "the result of status is unknown"));
+	ck_assert(stage_logged(stage, "the result of the status command is unknown"));
 	stage_close(stage);
 }
 END_TEST

@@ -111,8 +111,9 @@ START_TEST(a_start_is_lost_when_the_last_member_forgets_it)
 	ck_assert(step(scene, ALPHA));
 	fall_back(&scene->players[BETA].member, CLAIM_NONE);
 	ck_assert(!step(scene, BETA));
-	ck_assert_str_eq(scene->audit.violation,
-	                 "a command was lost: no member knows of \"start web\" any more");
+	ck_assert_str_eq(
+	    scene->audit.violation,
+	    "a command was lost: no member knows of the command \"start web\" any more");
 	free(scene);
 }
 END_TEST

@@ -18,9 +18,9 @@ static const char TAKEN[] = "Left out, as an earlier line has this address";
 static const char NOT_EVERYWHERE[] =
     "The hosts' keepalived files differ in this line. Here all nodes do as the first file says";
 static const char UNWATCHED[] = "A script resource adds this route or rule, and nothing repairs "
-                                "it: failoverd-resource-route(5) lacks one of its keywords";
+				"it: failoverd-resource-route(5) lacks one of its keywords";
 static const char OTHER_MAC[] = "failoverd uses a different virtual MAC address than keepalived, "
-                                "and a different name for its interface";
+				"and a different name for its interface";
 
 /* --- parts */
 

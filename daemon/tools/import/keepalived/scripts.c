@@ -28,9 +28,9 @@ static const char USER[] =
     "keepalived never ran the script";
 static const char GROUP[] = "The probe runs with the groups of its user";
 static const char UNWRITTEN[] = "This script does not fit into a command. Put it into a file, and "
-                                "replace the <...> above with that file's path";
+				"replace the <...> above with that file's path";
 static const char GUESSED[] = "A host whose keepalived file is missing passes this host's priority "
-                              "to the script. Correct 'priority=' in notify_state";
+			      "to the script. Correct 'priority=' in notify_state";
 
 /* --- commands */
 
