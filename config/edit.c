@@ -522,7 +522,7 @@ static bool stops_successor(const struct edit *edit, uint8_t old, uint8_t r,
 	if (!set_has(edit->unplaced, r))
 		return false;
 	verdict->unplaced = r;
-	return object(verdict, "role %s would be stopped by the new configuration", from);
+	return object(verdict, "role %s would be stopped", from);
 }
 
 static bool causes_outage(const struct edit *edit, struct edit_verdict *verdict)

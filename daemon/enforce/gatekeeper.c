@@ -515,7 +515,7 @@ static void report(const struct gatekeeper *keeper, uint8_t role, bool is_silenc
 	    is_silenced
 		? "%s: the packet gate silences the role on this node, so its release time is %s"
 		: "%s: no packet gate here silences the role, so it has the full release time of "
-	          "%s",
+		  "%s",
 	    setup->roles[role].name, release);
 }
 

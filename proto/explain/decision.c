@@ -489,7 +489,8 @@ static const struct sentence {
     [DECISION_NEAR_ENOUGH] = {"voters-fast-enough", LEVEL_INFO, .text =
 	"a majority of the voters answers fast enough for the lease again"},
     [DECISION_PROMISE_LAPSED] = {"promise-lapsed", LEVEL_INFO, .text =
-	"every promise from an earlier, longer lease has expired: after a reboot this member abstains for {span}"},
+	"every promise from an earlier, longer lease has expired: after a reboot this member "
+	"abstains for {span}"},
     [DECISION_RELEASING] = {"releasing", LEVEL_WARNING, .write = write_releasing},
     [DECISION_RELEASED] = {"released", LEVEL_WARNING, .write = write_released},
     [DECISION_FAILED_HERE] = {"failed", LEVEL_ERROR, .write = write_failed_here},
@@ -606,7 +607,8 @@ static const struct sentence {
 	"continuing alone: {peer} was fenced or has shut down"},
     [DECISION_FORCED] = {"quorum-forced", LEVEL_WARNING, .write = write_forced},
     [DECISION_FORCE_OPEN] = {"forced-quorum-open", LEVEL_WARNING, .text =
-	"the forced quorum is open: all its voters were heard and their earlier promises have expired, so their votes now count"},
+	"the forced quorum is open: all its voters were heard and their earlier promises have "
+	"expired, so their votes now count"},
     [DECISION_FORCE_CONTESTED] = {"force-contested", LEVEL_ERROR, .text =
 	"the forced quorum of {peer} waits for all members, which may have a majority of their "
 	"own; connect them, or switch them off and force the quorum again"},

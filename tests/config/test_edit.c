@@ -239,9 +239,10 @@ START_TEST(a_stopped_role_stays_stopped_under_a_new_name)
 	assert_accepted();
 	ck_assert_uint_eq(edit_judge(&edit, EDIT_OF_MEMBER).stopped, role_bit(0));
 	edit.have[0].had_owner = true;
-	assert_refused(EDIT_NEEDS_FORCE,
-	               "role shop would start the resources of a stopped role: rename that role by "
-	               "itself, to a name that was never used");
+	assert_refused(
+	    EDIT_NEEDS_FORCE,
+	    "role shop would start the resources of a stopped role: rename the stopped role "
+	    "in a separate change, to a name that was never used");
 }
 END_TEST
 

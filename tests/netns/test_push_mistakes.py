@@ -94,7 +94,7 @@ def test_every_place_of_a_word_gets_the_name(cluster):
     code, text = alpha.host.run(
         [alpha.binary, "config", "push", "--dry-run", *options, "--", "/bin/sh", "-c", script, "sh"]
     )
-    assert code == 0 and "every member accepts it" in text, text
+    assert code == 0 and "every member accepts the new file" in text, text
 
 
 def test_another_port_is_refused(cluster):

@@ -145,7 +145,7 @@ def test_another_command_starts_over(roll):
     assert "may have left beta paused" in text and "exit code 3" in text
     roll.file.write_text("{")
     code, text = roll.finish()
-    assert code == 0 and "it is damaged" in text, text
+    assert code == 0 and "the progress file is damaged" in text, text
     assert roll.seen() == ["beta", "beta", "gamma", "alpha"]
 
 

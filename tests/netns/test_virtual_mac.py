@@ -52,7 +52,7 @@ def test_clients_know_it_by_the_same_mac_address_after_a_takeover(make, vip):
     _, said = beta.host.run(
         [beta.binary, "check", *beta.options("config", "key", "state-dir", "run-dir")]
     )
-    assert f"web-ip: its MAC address is {mac}" in said, said
+    assert f"web-ip: the virtual MAC address is {mac}" in said, said
     cluster.power_off("alpha")
     prober.wait_owner("beta")
     assert known_as(cluster, vip) == mac

@@ -229,7 +229,7 @@ BAD = {
     "role": (("spare", FREE, "--role-name", "web"), REFUSED, "role web exists"),
     "witness": (("spare", FREE, "--nodes", "alpha,w1"), USAGE, "'w1' is not a node"),
     "node twice": (("spare", FREE, "--nodes", "beta,beta"), USAGE, "listed twice"),
-    "node left out": (("spare", FREE, "--without", "beta"), REFUSED, "beta is left out"),
+    "node left out": (("spare", FREE, "--without", "beta"), REFUSED, "beta is excluded"),
     "no record": (("spare", FREE, "--dns-name", "no.example.org"), REFUSED, "does not resolve"),
     "other record": (("spare", FREE, "--dns-name", "taken.example.org"), REFUSED, "to 10.77.0.9"),
     "silent name server": (

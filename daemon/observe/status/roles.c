@@ -328,10 +328,8 @@ static void explain_role(cJSON *problems, const struct status_sources *from, con
 		              may_run_somewhere(view) ? "has" : "is down: it has",
 		              obstacle_text(view->obstacle), wait);
 	else if (is_followed_nowhere(view))
-		json_sentence(
-		    problems,
-		    "%s is down: the system that it follows is not active on any reachable node",
-		    name);
+		json_sentence(problems,
+		              "%s is down: the system it follows runs on no reachable node", name);
 	else
 		json_sentence(problems, "%s %s no owner%s%s", name,
 		              may_run_somewhere(view) ? "has" : "is down: it has",
@@ -364,14 +362,13 @@ static void advise_on_stale_vote(cJSON *warnings, const struct member *member, c
 	member_view_membership(member, member->now, &voters);
 	if (voters.spare > 0 || (voters.present >> stale.holder & 1) == 0)
 		(void)snprintf(remedy, sizeof remedy, "switch %s off", holder);
-	json_sentence(
-	    warnings,
-	    "%s keeps its vote for %s with %s, which it does not hear: reconnect the two, or %s",
-	    member->setup->members[stale.voter].name, role, holder, remedy);
+	json_sentence(warnings,
+	              "%s keeps its vote for %s with %s, which it does not hear: "
+	              "reconnect the two, or %s",
+	              member->setup->members[stale.voter].name, role, holder, remedy);
 }
 
-/* Whether the obstacle keeps a node that is ready, and reaches a majority, from getting its
- * votes. */
+/* Whether the obstacle keeps a ready node that reaches a majority from getting its votes. */
 static bool is_about_votes(enum obstacle obstacle)
 {
 	return obstacle == OBSTACLE_SHARED || obstacle == OBSTACLE_VOTES ||

@@ -229,7 +229,7 @@ def test_a_server_that_refuses_moves_nothing(cluster, server):
     add_name(cluster, server, key=False)
     owner, _ = owner_of(cluster.start())
     until(
-        lambda: "REFUSED: it must allow" in (resource(owner, "name")["detail"] or ""),
+        lambda: "REFUSED: the DNS server must allow" in (resource(owner, "name")["detail"] or ""),
         "status tells the reason",
     )
     until(lambda: resource(owner, "name")["restarts"] > 3, "it is tried again")
@@ -546,7 +546,7 @@ def test_check_tells_what_is_missing(tmp_path, server):
     result = check(tmp_path, server, "tsig_key = /nowhere/key\n")
     assert result.code == REFUSED
     assert "MISSING  name tsig_key: /nowhere/key: No such file" in result.out, result.text
-    assert "name server: not asked: tsig_key /nowhere/key" in result.out
+    assert "the name server was not asked: tsig_key /nowhere/key" in result.out
 
 
 def test_check_covers_each_server(tmp_path, server, other, silent):
