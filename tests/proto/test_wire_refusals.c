@@ -122,20 +122,20 @@ START_TEST(counts_above_their_limits_are_refused)
 	struct body body = body_of(&page);
 
 	body.bytes[WIRE_HEAD_BYTES] = MEMBERS_MAX + 1;
-	body_refused(&body, "echoes: 17 entries");
+	body_refused(&body, "echoes: the heartbeat has 17 entries");
 	body = body_of(&page);
 	body.bytes[WIRE_HEAD_BYTES + 17] = PATHS_MAX + 1;
-	body_refused(&body, "echoes: 5 paths");
+	body_refused(&body, "echoes: the heartbeat has 5 paths");
 	body = body_of(&page);
 	body.bytes[body_section(&body, 4) + 3] = REQUESTS_MAX + 1;
-	body_refused(&body, "requests: 5 requests and 4");
+	body_refused(&body, "requests: the heartbeat has 5 requests and 4");
 	body = body_of(&page);
 	body.bytes[body_section(&body, 4) + 4] = ANSWERS_MAX + 1;
-	body_refused(&body, "requests: 4 requests and 5");
+	body_refused(&body, "requests: the heartbeat has 4 requests and 5");
 	page = page_fenced();
 	body = body_of(&page);
 	body.bytes[body_section(&body, 6) + 3] = MEMBERS_MAX + 1;
-	body_refused(&body, "fenced: 17 entries");
+	body_refused(&body, "fenced: the heartbeat section has 17 entries");
 }
 END_TEST
 
@@ -205,7 +205,7 @@ START_TEST(a_good_report_does_not_excuse_a_faulty_statement)
 	page.has_requests = true;
 	struct body body = body_of(&page);
 	body.bytes[body_section(&body, 4) + 3] = REQUESTS_MAX + 1;
-	body_refused(&body, "requests: 5 requests and 0");
+	body_refused(&body, "requests: the heartbeat has 5 requests and 0");
 }
 END_TEST
 
@@ -230,8 +230,10 @@ START_TEST(a_faulty_last_section_is_refused_with_its_reason)
 	    {9, {8, 0, 9, [11] = IDENTITIES_MAX + 1}, "for one role, at most"},
 	    {7, {13, 0, 7}, "brief: cut short"},
 	    {17, {14, 0, 17}, "dropouts: the heartbeat's dropout report names no member"},
-	    {14, {15, 0, 14, [VOTERS_AT] = 0}, "generation: 0 voters"},
-	    {14, {15, 0, 14, [VOTERS_AT] = MEMBERS_MAX + 1}, "generation: 17 voters"},
+	    {14, {15, 0, 14, [VOTERS_AT] = 0}, "generation: the heartbeat lists 0 voters"},
+	    {14,
+	     {15, 0, 14, [VOTERS_AT] = MEMBERS_MAX + 1},
+	     "generation: the heartbeat lists 17 voters"},
 	    {14, {15, 0, 14, [VOTERS_AT] = MEMBERS_MAX}, "generation: cut short"},
 	};
 	const struct heartbeat page = page_plain();

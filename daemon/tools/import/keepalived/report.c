@@ -16,8 +16,7 @@ enum { ADVICE_MAX = 128, SEEN_MAX = 4 * LINES_MAX, WORD_LENGTH = 500 };
 static const char NEEDLESS[] = "No equivalent, and none is needed";
 static const char UNKNOWN[] =
     "Left out, as this is not valid here or not known; keepalived.conf(5) says what it did";
-static const char REPEATED[] =
-    "Left out, as this setting is repeated and another line takes effect";
+static const char REPEATED[] = "Left out, as this setting is repeated and another line counts";
 static const char UNREAD[] = "Left out, as no host reads this line or uses this parameter";
 static const char UNTRACKED[] =
     "Left out, as no instance tracks this check, it is repeated, or it cannot be translated";
