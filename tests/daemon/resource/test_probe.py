@@ -318,7 +318,7 @@ def test_check_looks_at_what_probes_run_and_computes_when_they_notice(host):
     assert "MISSING  app probe: /nowhere/check: No such file or directory" in result.out, result.out
     assert "counts as failed within 2s" in result.out
     host.write(host.good() + "probe = exec /bin/true\nprobe_timeout = 1s\n")
-    assert "has failed within 8s" in host.check().out
+    assert "counts as failed within 8s" in host.check().out
 
 
 def test_check_names_the_line_of_a_probe_that_cannot_be_meant(host):
