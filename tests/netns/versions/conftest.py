@@ -4,7 +4,7 @@ counts here, too."""
 
 import pytest
 
-from earlier import build, why_impossible
+from lab.earlier import build, why_impossible
 
 
 def pytest_collection_modifyitems(items):
@@ -15,5 +15,5 @@ def pytest_collection_modifyitems(items):
 
 
 @pytest.fixture(scope="session")
-def earlier(tmp_path_factory):
-    return build(tmp_path_factory.mktemp("earlier"))
+def earlier():
+    return build()

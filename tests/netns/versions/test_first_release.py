@@ -8,8 +8,8 @@ import time
 
 import pytest
 
-from earlier import FIRST_RELEASE, build, git
 from lab import Role, paths
+from lab.earlier import FIRST_RELEASE, build, git
 from lab.postgresql import PATIENCE, ROLE, PostgresCluster
 
 #: Leaves out a key of the lab that the first release does not know.
@@ -17,8 +17,8 @@ OLD_KEYS = {"accept_overlap": None}
 
 
 @pytest.fixture(scope="module", name="first_release")
-def build_first_release(tmp_path_factory):
-    return build(tmp_path_factory.mktemp("first-release"), FIRST_RELEASE)
+def build_first_release():
+    return build(FIRST_RELEASE)
 
 
 @pytest.fixture(name="cluster")

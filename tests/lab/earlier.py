@@ -6,7 +6,9 @@ import os
 import subprocess
 from pathlib import Path
 
-from lab import LabError, paths
+from . import paths
+from .host import LabError
+from .programs import make_once
 
 #: The last version that was released; until there is one, a commit with the present formats.
 COMMIT = "936dfd0ffed4f5a31b66ea50fbf83fe79aaa95cb"
@@ -36,16 +38,22 @@ def run(directory, *command):
         raise LabError(f"{' '.join(map(str, command))}: {(done.stdout + done.stderr)[-2000:]}")
 
 
-def build(directory, commit=COMMIT):
-    """The program of that version; takes a minute of all processors."""
+def build(commit=COMMIT, target="daemon/failoverd"):
+    """Returns the daemon of that commit. The first call takes a minute of all processors, and the
+    result stays in the build directory."""
     if BUILT and commit == COMMIT:
         return Path(BUILT)
+    directory = paths.BUILD / f"version-{commit[:8]}"
     source = directory / "source"
-    source.mkdir()
-    archive = git("archive", "--output", directory / "source.tar", commit)
-    if archive.returncode != 0:
-        raise LabError(archive.stderr.decode())
-    run(source, "tar", "-xf", directory / "source.tar")
-    run(source, "meson", "setup", directory / "build", "-Dbuildtype=plain", "-Dtests=false")
-    run(source, "ninja", "-C", directory / "build", "daemon/failoverd")
+
+    def configure():
+        source.mkdir(parents=True)
+        archive = git("archive", "--output", directory / "source.tar", commit)
+        if archive.returncode != 0:
+            raise LabError(archive.stderr.decode())
+        run(source, "tar", "-xf", directory / "source.tar")
+        run(source, "meson", "setup", directory / "build", "-Dbuildtype=plain", "-Dtests=false")
+
+    make_once(directory, commit, configure)
+    run(source, "flock", directory, "ninja", "-C", directory / "build", target)
     return directory / "build" / "daemon" / "failoverd"
