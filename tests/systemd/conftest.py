@@ -36,6 +36,7 @@ OWN_MACHINES = (
     "test_campaign.py",
     "test_copies.py",
     "test_mariadb.py",
+    "test_first_release.py",
     "test_readme.py",
     "test_cookbook.py",
     "test_add_role.py",

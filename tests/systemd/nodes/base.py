@@ -149,11 +149,11 @@ def _fill_base():
     inside(BASE, "sh", "-c", f"systemctl disable {' '.join(IDLE)} || true")
 
 
-def _libraries():
+def _libraries(build):
     """What the programs need, as this host has it; the machines have the same C library."""
-    web = paths.BUILD / "daemon/tools/web/failoverd-web"
+    daemon, web = build / "daemon/failoverd", build / "daemon/tools/web/failoverd-web"
     done = subprocess.run(
-        ["ldd", paths.FAILOVERD, *([web] if web.exists() else [])],
+        ["ldd", daemon, *([web] if web.exists() else [])],
         capture_output=True,
         text=True,
         check=True,
@@ -208,15 +208,20 @@ def layer(directory, name, below=None):
         subprocess.run(["umount", root], check=True)
 
 
-def make_product(directory, below=None):
+def install(root, build=paths.BUILD):
+    """Installs the programs, drivers and units of a build directory below `root`."""
+    subprocess.run(
+        ["meson", "install", "-C", build, "--no-rebuild", "--quiet", "--destdir", root],
+        check=True,
+        capture_output=True,
+    )
+
+
+def make_product(directory, below=None, build=paths.BUILD):
     """A layer over the base, and `below`, with the installed program, its unit and its user."""
     with layer(directory, "product", below) as root:
-        subprocess.run(
-            ["meson", "install", "-C", paths.BUILD, "--no-rebuild", "--quiet", "--destdir", root],
-            check=True,
-            capture_output=True,
-        )
-        for library in _libraries():
+        install(root, build)
+        for library in {*_libraries(build), *_libraries(paths.BUILD)}:
             shutil.copy(library, root / "usr/local/lib")
         write(root, "etc/systemd/journald.conf.d/lab.conf", JOURNAL)
         write(root, "etc/sysusers.d/lab.conf", USERS)

@@ -9,7 +9,7 @@ import subprocess
 from pathlib import Path
 from typing import NamedTuple
 
-from lab import Role
+from lab import Role, paths
 from lab.cluster import CLIENT_INDEX
 from lab.ledger import TRUST, Ledger
 from lab.shares import add_witness
@@ -71,11 +71,11 @@ def trim(root):
     inside(root, "python3", "-m", "compileall", "-q", "/usr/local/libexec/failoverd/drivers")
 
 
-def make_database(directory, name="systemd-database", more=()):
+def make_database(directory, name="systemd-database", more=(), build=paths.BUILD):
     """PostgreSQL as its package leaves it, but open to the client; over it, the product."""
     installed = make_installed(name, ("postgresql", "python3", *more))
     version = max(place.name for place in (installed / HOME).iterdir() if place.name.isdigit())
-    product = make_product(directory, installed)
+    product = make_product(directory, installed, build)
     with layer(directory, product.name, installed) as root:
         write(root, f"etc/postgresql/{version}/main/conf.d/lab.conf", SETTINGS)
         with open(root / f"etc/postgresql/{version}/main/pg_hba.conf", "a") as rules:
