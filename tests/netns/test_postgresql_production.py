@@ -4,12 +4,9 @@
 import pytest
 
 from lab.campaign import KINDS, PROCESSES, Campaign, wishes
-from lab.cluster import CLIENT_INDEX
-from lab.manual import Manual
 from lab.postgresql import ADDRESS, PATIENCE, RESOURCE, ROLE, PostgresCluster
-from lab.production import ProductionCluster
+from lab.production import POOLER, ProductionCluster, start_pooler
 
-POOLER = f"10.77.0.{CLIENT_INDEX}"
 POOL_SIZE = 20  # the default
 
 
@@ -32,15 +29,7 @@ class PooledCluster(PostgresCluster):
 @pytest.fixture(name="cluster")
 def make_pooled_cluster(make):
     cluster = make(PooledCluster, keys={"param.pgbouncer": f"{POOLER}:5432/postgres"}).boot()
-    recipe = Manual("failoverd-postgresql.7").block("[databases]")
-    config, users = (cluster.lab.directory / name for name in ("pgbouncer.ini", "users"))
-    users.write_text('"postgres" ""\n"failoverd" ""\n')
-    config.write_text(
-        recipe.replace("app = host=10.0.0.100", f"postgres = host={ADDRESS}")
-        + f"listen_addr = *\nlisten_port = 5432\nunix_socket_dir =\nauth_type = trust\n"
-        f"auth_file = {users}\n"
-    )
-    cluster.client.start("pgbouncer", ["/usr/sbin/pgbouncer", "-u", "postgres", config])
+    start_pooler(cluster.client, cluster.lab.directory)
     return cluster.seed()
 
 
