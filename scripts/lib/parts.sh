@@ -63,6 +63,7 @@ packages_of() {
 		;;
 	systemd* | services | soak)
 		list=("${packages_containers[@]}" "${packages_test[@]}" "${packages_writers[@]}")
+		[ "$1" != soak ] || list+=(postgresql pgbackrest pgbouncer)
 		;;
 	ansible) list=("${packages_containers[@]}" ansible-core ansible-lint openssh-client) ;;
 	mixed | injection) list=("${packages_containers[@]}" "${packages_windows[@]}") ;;

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Hours of random faults and commands against three members under the shipped unit.
+"""Hours of random faults, commands and mistakes against three members under the shipped unit.
 
 A new process hides what the old one has leaked. So the steps that end the daemons of all members
 come first, and after them one node and the witness are spared: their guard, worker and starter
@@ -7,7 +7,8 @@ have to last to the end. Usage is measured after an eighth of the time and at th
 after the same commands and with the same owners.
 
 FAILOVERD_SOAK_MINUTES is the length, FAILOVERD_SOAK_PERIOD the seconds from step to step, and
-FAILOVERD_SOAK_SEED repeats a plan.
+FAILOVERD_SOAK_SEED repeats a plan. FAILOVERD_SOAK_STEPS names the steps of a short run instead,
+separated by spaces.
 """
 
 import math
@@ -19,16 +20,20 @@ import time
 
 import pytest
 
+import careless
 import usage
+from careless import EDIT, Careless
 from conftest import open_lab
 from lab import base, boottime
 from lab.campaign import FREEZES, PARTITIONS, Campaign, plan
+from lab.production import POOLER
 from machines import PATIENCE, SERVICES, WEB, SoakCluster, make_layers
 from nodes import UNIT
 from nodes.database import ADDRESS, ROLE
 
 #: These may end the daemon of any member; the next, only that of the victim; the last, none.
 OPENING = (
+    *careless.OPENING,
     "push",
     "push_and_rollback",
     "reload",
@@ -37,7 +42,9 @@ OPENING = (
     "replica_then_primary",
     "primary_then_successor",
 )
-ENDING = FREEZES + (
+ENDING = (
+    *FREEZES,
+    *careless.ENDING,
     "power_primary",
     "power_replica",
     "power_during_move",
@@ -49,7 +56,11 @@ ENDING = FREEZES + (
     "restart_unit",
     "edit_and_rollback",
 )
-SPARING = PARTITIONS + (
+SPARING = (
+    *PARTITIONS,
+    *careless.SPARING,
+    "back_up",
+    "rebuild",
     "kill_server",
     "kill_service",
     "move",
@@ -61,9 +72,6 @@ SPARING = PARTITIONS + (
     "suspend_failover",
     "look",
 )
-CONFIGURATION = "/etc/failoverd/failoverd.ini"
-#: Changes the `stop_timeout` of app to another value.
-EDIT = f"sed -i 's/= 10s$/= 11s/; t; s/= 11s$/= 10s/' {CONFIGURATION}"
 #: Seconds, after which the nodes ask whether the address of a role without an owner is in use.
 OWNERLESS = 15
 #: The memory for `why` and `history --all` grows with the journal up to 128 KB: failoverd(8).
@@ -87,7 +95,7 @@ LOOKS = {
 }
 
 
-class Soak(Campaign):
+class Soak(Careless, Campaign):
     def __init__(self, cluster, seed):
         super().__init__(cluster, cluster.ledger, ROLE, ADDRESS)
         self.seed, self.dice = seed, random.Random(seed)
@@ -96,24 +104,35 @@ class Soak(Campaign):
         self.daemons = {}
         self.faults = []  # that need not end the run
 
-    def run(self, seconds, period):
-        print(f"{self.spared} and {self.cluster.witness} are spared after {len(OPENING)} steps")
-        self.settle(may_end=self.cluster.members)
-        for container in self.cluster.containers.values():
-            container.must("sh", "-ec", FILL_JOURNAL, timeout=PATIENCE)
-        steps = plan(self.seed, len(OPENING), OPENING) + plan(
-            self.seed, math.ceil(seconds / period) - len(OPENING), ENDING + SPARING
+    def choose_steps(self, count, kinds):
+        """Returns the opening steps and the later steps: those in `kinds`, or else `count`."""
+        opening = [kind for kind in kinds or OPENING if kind in OPENING]
+        later = [kind for kind in kinds or ENDING + SPARING if kind not in OPENING]
+        return (
+            plan(self.seed, len(opening), opening),
+            plan(self.seed, (len(kinds) or count) - len(opening), later),
         )
+
+    def run(self, opening, later, period):
+        print(f"{self.spared} and {self.cluster.witness} are spared after {len(opening)} steps")
+        self.settle(may_end=self.cluster.members)
+        self.delete_kept(self.replica)  # the seed has kept it, and it would hide later growth
+        self.back_up_states()
+        steps = opening + later
         began, first = boottime(), None
         for number, (kind, details) in enumerate(steps, 1):
             self.step(number, kind, details)
             self.cluster.pass_time(max(began + number * period - boottime(), 0))
-            if first is None and number >= max(len(steps) // 8, len(OPENING)):
+            if first is None and number >= max(len(steps) // 8, len(opening)):
+                for container in self.cluster.containers.values():
+                    container.must("sh", "-ec", FILL_JOURNAL, timeout=PATIENCE)
                 first = self.measure()
         table, grown = usage.compare(first, self.measure())
         print(self.summary(), f"{len(self.cluster.pages.commits())} pages", table, sep="\n")
         self.audit(boottime() - began)
         self.faults += grown + base.crashes("".join(map(self.cluster.log, self.cluster.members)))
+        if lost := self.cluster.lost_in_restore(self.ledger.commits()):
+            self.faults.append(f"a restore of the first backup lacks {len(lost)} commits")
         assert not self.faults, "\n".join(self.faults)
 
     def step(self, number, kind, details):
@@ -161,7 +180,7 @@ class Soak(Campaign):
         for node in self.cluster.nodes:
             if self.cluster.status(node).copy(ROLE, node)["kept_aside"]:
                 assert self.kind not in ("power_primary", "power_replica", "move"), self.kind
-                self.cluster.shell(node, f"rm -r {self.cluster.data}.kept-*")
+                self.delete_kept(node)
                 self.must(node, "clear", ROLE, node)
 
     def wait_well(self):
@@ -192,6 +211,10 @@ class Soak(Campaign):
             PATIENCE,
         )
         cluster.pages.wait_commit(server=self.web)
+        cluster.wait_for(self.pool_serves, "PgBouncer serves", PATIENCE)
+
+    def pool_serves(self):
+        return self.cluster.client.run(self.ledger.query(POOLER, "SELECT 1"))[0] == 0
 
     def settle(self, may_end=()):
         self.wait_well()
@@ -217,6 +240,19 @@ class Soak(Campaign):
         if done.returncode != 0 or not covered or int(covered[1]) < seconds - 5:
             self.faults.append(f"audit of {seconds:.0f} s: {done.stdout}")
 
+    def wait_slots(self, node, position):
+        """Waits until no slot of the node keeps earlier WAL for the replica or for the archive."""
+        query = f"SELECT slot_name FROM pg_replication_slots WHERE restart_lsn < '{position}'"
+
+        def behind():
+            return self.ledger.sql(self.cluster.address(node), query)
+
+        self.cluster.wait_for(
+            lambda: self.cluster.pass_time(0.5) or not behind(),
+            lambda: f"the slots {behind()} of {node} pass {position}",
+            PATIENCE,
+        )
+
     def measure(self):
         """The victim's daemon is equally young each time. What is allocated on first use is no
         leak: so both roles have been without an owner and on each node, and each member has
@@ -234,8 +270,9 @@ class Soak(Campaign):
             self.place(WEB, node)
         self.look()
         for _ in range(2):  # WAL is removed by whole segments, when both copies are past them
-            self.ledger.sql(ADDRESS, "SELECT pg_switch_wal()")
+            (end,) = self.ledger.sql(ADDRESS, "SELECT pg_switch_wal()")
             for node in self.primary, self.replica:
+                self.wait_slots(node, end)
                 self.ledger.sql(self.cluster.address(node), "CHECKPOINT")
                 self.ledger.wait_commit()
         self.settle()
@@ -286,11 +323,17 @@ class Soak(Campaign):
 
     # commands
 
+    def back_up(self):
+        self.cluster.run_script(self.primary, f"{self.cluster.tool} --type=diff backup")
+
+    def rebuild(self):
+        self.must(self.anybody(), "rebuild", ROLE, self.replica)
+
     def move_web(self):
         self.must(self.anybody(), "move", WEB, self.other(self.web), "--wait")
 
     def drain(self):
-        node = self.either()
+        node = self.spared  # careless.COMMANDS says why
         self.must(self.anybody(), "drain", node)
         self.ledger.wait_commit(server=self.other(node))
         self.cluster.pages.wait_commit(server=self.other(node))
@@ -371,4 +414,5 @@ def test_hours_of_faults_break_no_promise_and_leak_nothing(cluster):
         f"FAILOVERD_SOAK_PERIOD={period:g}",
         flush=True,
     )
-    Soak(cluster, seed).run(60 * minutes, period)
+    soak, kinds = Soak(cluster, seed), os.environ.get("FAILOVERD_SOAK_STEPS", "").split()
+    soak.run(*soak.choose_steps(math.ceil(60 * minutes / period), kinds), period)

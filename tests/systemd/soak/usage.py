@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from lab import boottime
+from lab.production import SPACE
 from machines import SERVICES, WAL_MIB
 from nodes import UNIT
 from nodes.database import HOME
@@ -31,6 +32,8 @@ ROTATED = {"journal.jsonl": 2 * 4096, "recording": 2 * (32768 + 640)}
 SEGMENT_MIB = 16
 #: In the run directory: one of each for every role or resource, from when it is first needed.
 NOTES = ("handover",)
+#: The first edit of the configuration leaves this file, and later edits replace it.
+PREVIOUS = "failoverd.ini.previous"
 #: The packet gate has one for each control group. The kernel frees a removed group late, and its
 #: file goes with a later change of the gate. Before a measurement a service starts three times.
 GROUP_LINK, GROUP_LINKS_MAX = "program-link-", 3 * len(SERVICES)
@@ -136,6 +139,7 @@ def _files(root):
             file
             for file in (root / directory).rglob("*")
             if file.name.removesuffix(".old") not in ROTATED
+            and file.name != PREVIOUS
             and not file.name.startswith((*NOTES, GROUP_LINK))
         ]
         yield f"/{directory}: files", counted([file.relative_to(root) for file in files])
@@ -163,14 +167,13 @@ def _files(root):
 def _database(cluster, name, root):
     """What is beside the data includes what the driver has kept aside."""
     data = root / cluster.data.lstrip("/")
-    beside = [file for file in (root / HOME).rglob("*") if data not in file.parents]
+    growing = {data, root / SPACE.lstrip("/")}
+    beside = [file for file in (root / HOME).rglob("*") if growing.isdisjoint(file.parents)]
     yield "beside the data: files", counted([file.relative_to(root) for file in beside])
     yield "beside the data: KiB", Figure(kib(beside))
     # PostgreSQL leaves these after a rewind or a new copy, which may not have happened yet.
-    yield (
-        "top of the data: files",
-        counted(set(os.listdir(data)) - {"backup_label.old", "backup_manifest"}),
-    )
+    remains = {"backup_label.old", "backup_manifest", "tablespace_map.old"}
+    yield "top of the data: files", counted(set(os.listdir(data)) - remains)
     yield "replication slots", counted(os.listdir(data / "pg_replslot"))
     # It also keeps the history of every timeline, and may exceed max_wal_size by a segment.
     histories = set(data.glob("pg_wal/*.history"))
