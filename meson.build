@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Three libraries in the order of what may know what: proto, config, daemon. Then the binary, tests.
 project('failoverd', 'c',
-  version: '0.9.0',
+  version: '0.10.0',
   license: 'Apache-2.0',
   meson_version: '>=0.64.0',
   default_options: ['c_std=c11', 'warning_level=2', 'buildtype=debugoptimized', 'b_ndebug=false',

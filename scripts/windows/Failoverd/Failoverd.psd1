@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 @{
     RootModule           = 'Failoverd.psm1'
-    ModuleVersion        = '0.9.0'
+    ModuleVersion        = '0.10.0'
     GUID                 = 'f89a4e1a-d2e3-4281-99e9-80c764c58e90'
     Description          = 'Adds, shows and moves the roles of a failoverd cluster.'
     PowerShellVersion    = '5.1'
