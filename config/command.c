@@ -241,7 +241,7 @@ static enum code check_word(const struct scan *scan, const char *word, struct er
 	if (scan->command.word_count == 0 && !scan->is_list && !value_is_absolute(word))
 		return error_set(
 		    error, CODE_INVALID,
-		    word[0] != '\0' && word[1] == ':'
+		    scan->lost_backslash || (word[0] != '\0' && word[1] == ':')
 			? "'%s' is not an absolute path; write C:/DIRECTORY/PROGRAM, "
 			  "or put it in single quotes, which keep a backslash"
 			: "'%s' is not an absolute path; commands are not looked up in PATH",

@@ -65,6 +65,8 @@ enum code unit_parse(const char *text, char unit[CONFIG_UNIT_BYTES], struct erro
 	char found[CONFIG_UNIT_BYTES];
 	const size_t length = strlen(text);
 	const bool is_of_systemd = is_systemd_name(text);
+	if (value_unquoted(text, error) != CODE_OK)
+		return CODE_INVALID;
 	if (length == 0 || (!is_of_systemd && !is_windows_name(text)) || text[0] == '-' ||
 	    text[0] == '@')
 		return error_set(error, CODE_INVALID,

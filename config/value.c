@@ -192,8 +192,18 @@ bool value_is_absolute(const char *text)
 	       (has_drive && (text[2] == '\\' || text[2] == '/'));
 }
 
+enum code value_unquoted(const char *text, struct error *error)
+{
+	if (text[0] != '"' && text[0] != '\'')
+		return CODE_OK;
+	return error_set(error, CODE_INVALID, "write %s without quotes, even if it contains blanks",
+	                 excerpt_of(text).text);
+}
+
 enum code value_path(const char *text, char path[CONFIG_PATH_BYTES], struct error *error)
 {
+	if (value_unquoted(text, error) != CODE_OK)
+		return CODE_INVALID;
 	if (!value_is_absolute(text))
 		return error_set(error, CODE_INVALID,
 		                 "'%s' is not an absolute path; it must begin with / or a drive "

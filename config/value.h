@@ -14,6 +14,9 @@ struct excerpt {
 };
 struct excerpt excerpt_of(const char *text);
 
+/* Refuses a value that begins with a quote. Only commands and lists of words have quoting. */
+enum code value_unquoted(const char *text, struct error *error);
+
 /* Parses a duration: a number with the unit us, ms, s, m, min or h. Only "0" needs no unit. */
 enum code value_span(const char *text, struct span *span, struct error *error);
 enum code value_address(const char *text, struct address *address, struct error *error);
