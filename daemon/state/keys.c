@@ -15,6 +15,7 @@
 #include "daemon/base/endpoint.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/files.h"
+#include "daemon/platform/platform.h"
 
 enum {
 	SEED_BYTES = crypto_sign_SEEDBYTES,
@@ -56,6 +57,9 @@ enum code key_write(const char *path, const struct secret_key *secret, struct er
 		                 "%s already exists and is not overwritten; choose another file or "
 		                 "move that one away",
 		                 path);
+	if (code == CODE_DENIED)
+		return error_set(error, code, "%s: cannot create the file: permission denied: %s",
+		                 path, platform_elevation_advice());
 	return code;
 }
 

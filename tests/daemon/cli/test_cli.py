@@ -2,6 +2,7 @@
 """The command line without a daemon: usage, keys, exit codes."""
 
 import base64
+import os
 import pathlib
 import re
 import socket
@@ -315,6 +316,19 @@ def test_keygen_never_writes_over_anything(tmp_path, kind):
 def test_keygen_into_a_missing_directory_fails_and_leaves_nothing(tmp_path):
     result = failoverd("keygen", "--out", tmp_path / "no" / "key")
     assert result.code == REFUSED and "no such file or directory" in result.err and not result.out
+
+
+def test_keygen_without_the_right_to_write_names_the_remedy(tmp_path):
+    tmp_path.chmod(0o500)
+    as_user = ["setpriv", "--bounding-set=-dac_override"] if os.geteuid() == 0 else []
+    done = subprocess.run(
+        [*as_user, BINARY, "keygen", "--out", tmp_path / "key"],
+        capture_output=True,
+        text=True,
+        timeout=20,
+        check=False,
+    )
+    assert done.returncode == REFUSED and "permission denied: run this as root" in done.stderr
 
 
 def test_output_that_cannot_be_written_is_a_failure(tmp_path):
