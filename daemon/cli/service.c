@@ -44,6 +44,10 @@ static void fix_service(void *context, const struct service *service)
 
 	if (service->doubt.code != CODE_OK)
 		fixing->result = command_fail(fixing->options, "%s", service->doubt.text);
+	else if (service->real_name[0] != '\0')
+		fixing->result =
+		    command_fail(fixing->options, "%s is a display name; the service name is %s",
+		                 service->name, service->real_name);
 	else if (service->is_absent)
 		print_change(service->name, "not on this host");
 	else if (services_fix(service->name, print_change, &error) == CODE_OK)

@@ -20,6 +20,8 @@ struct service {
 	char wanted_by[SERVICE_NAME_BYTES];
 	/* what an administrator must do so that nothing starts the service */
 	char remedy[SERVICE_REMEDY_BYTES];
+	/* if the service is absent because `name` is a display name, the service's real name */
+	char real_name[SERVICE_NAME_BYTES];
 	bool is_automatic; /* wanted_by is the host itself, not another service */
 	bool is_active;
 	/* the command asks the service manager to start it, which may need a privilege */

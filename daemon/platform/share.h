@@ -22,6 +22,10 @@ void platform_share_leave(void);
  * if they are suitable or unknown. */
 enum code platform_share_check_mount(const char *path, struct error *error);
 
+/* Returns whether the file is on a share, where opening the file can hold up the renewal of leases.
+ * Always false where a process other than the worker opens programs and secret files. */
+bool platform_share_can_stall(const char *path);
+
 /* Returns whether a file server may see this process under another account than the daemon's
  * service. */
 bool platform_share_is_personal(void);

@@ -26,7 +26,7 @@ address = 10.0.0.13
 key = +DPRJynjG0Zk82voakUwGHzO8VF8C1F0Jb8jYYo4rZw=
 [role app]
 nodes = alpha, beta
-resources = shell, lost, six
+resources = shell, lost, six, far, spooler, split
 [resource six]
 type = vip
 address = fd00::100/64
@@ -37,12 +37,26 @@ command = 'C:\\windows\\system32\\cmd.exe'
 [resource lost]
 type = process
 command = C:/no/such.exe
+[resource far]
+type = process
+command = //nas/programs/app.exe
+secret_files = TOKEN=//nas/secrets/token
+[resource split]
+type = process
+command = C:/Program Files/app.exe
+[resource spooler]
+type = service
+unit = Print Spooler
 """
 WANTED = [
     "ok.ini is alpha of cluster ledger (3 members, 1 role)",
     "ok       shell command: C:\\windows\\system32\\cmd.exe",
     "Windows cannot reset TCP connections over IPv6",
     "MISSING  lost command: C:/no/such.exe",
+    "warning  far command: //nas/programs/app.exe is on a file share",
+    "warning  far secret_files: //nas/secrets/token is on a file share",
+    "MISSING  split command: C:/Program: no such file; put a path with blanks in single quotes",
+    "MISSING  spooler service: Print Spooler is a display name; the service name is Spooler",
 ]
 
 
@@ -66,6 +80,9 @@ def main(binary):
         checked = run(
             "check", "--config", "ok.ini", "--key", KEY, "--state-dir", ".", "--run-dir", "."
         )
+        fixed = run("service", "fix", "--config", "ok.ini", "--key", KEY)
+    assert fixed.returncode == 1 and "the service name is Spooler" in fixed.stderr, fixed
+    assert checked.stdout.count("is on a file share") == 2, checked.stdout
     missing = [line for line in WANTED if line not in checked.stdout]
     # The address is of no interface here, and one program is not there.
     if missing or checked.returncode != 1 or "script" in checked.stdout:

@@ -20,6 +20,7 @@
 #include "daemon/platform/child.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/run_as.h"
+#include "daemon/platform/share.h"
 #include "daemon/run/account.h"
 
 /* --- file systems of roles: a node that has not mounted one cannot check what is on it */
@@ -598,6 +599,16 @@ static void check_powershell(struct check_subject *on, struct file_info *file_in
 		              file_info->path);
 }
 
+static void check_not_on_share(struct check *check, const char *row, const char *path)
+{
+	if (!check->is_periodic && platform_share_can_stall(path))
+		check_warning(
+		    check, row,
+		    "%s is on a file share; if the share stalls, this node loses its roles: "
+		    "copy the file to a local disk",
+		    path);
+}
+
 static void check_file(struct check_subject *on, const char *what, const char *path)
 {
 	struct file_info file_info;
@@ -610,6 +621,13 @@ static void check_file(struct check_subject *on, const char *what, const char *p
 			(void)error_set(&error, error.code,
 			                "no such file; quotes make one word, so put none around a "
 			                "whole command");
+		/* An unquoted C:/Program Files/app.exe is taken as the program C:/Program. */
+		else if (error.code == CODE_NOT_FOUND && path[1] == ':' &&
+		         strchr(path, '.') == NULL)
+			(void)error_set(
+			    &error, error.code,
+			    "no such file; put a path with blanks in single quotes, and "
+			    "include the extension");
 		subject_refuse(on, what, path, USE_EXECUTE, &error);
 		return;
 	}
@@ -628,8 +646,10 @@ void check_command(struct check_subject *on, const char *what, const struct comm
 {
 	if (command->word_count == 0)
 		return;
-	if (subject_is_new(on, "program", command->words))
+	if (subject_is_new(on, "program", command->words)) {
+		check_not_on_share(on->check, check_name(on->resource, what).text, command->words);
 		check_file(on, what, command->words);
+	}
 	check_words(on, command);
 }
 
@@ -686,6 +706,7 @@ void check_secret_files(struct check *check, const char *of, const struct comman
 	for (uint8_t i = 0; i < files->word_count; i++) {
 		const char *path = assignment_value(command_word(files, i));
 
+		check_not_on_share(check, row.text, path);
 		if (platform_secret_read(path, secret, sizeof secret, &length, &error) == CODE_OK)
 			check_ok(check, row.text, "%s", path);
 		else

@@ -224,7 +224,10 @@ static void check_starter(void *context, const struct service *found)
 	check_children(row, service);
 	if (service->is_named && !service->is_absent && !row->is_guess)
 		check_dependencies(row->check, row->resource, service);
-	if (service->is_absent) {
+	if (service->real_name[0] != '\0') {
+		check_missing(row->check, what, "%s is a display name; the service name is %s",
+		              service->name, service->real_name);
+	} else if (service->is_absent) {
 		check_missing(row->check, what, "there is no %s on this host", service->name);
 	} else if (row->resource->everywhere && service->is_named && !row->is_guess) {
 		check_ok(row->check, what, "%s may run on every node", service->name);

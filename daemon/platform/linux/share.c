@@ -122,6 +122,12 @@ enum code platform_share_check_mount(const char *path, struct error *error)
 	                 at);
 }
 
+bool platform_share_can_stall(const char *path)
+{
+	(void)path;
+	return false;
+}
+
 bool platform_share_is_personal(void)
 {
 	return false;

@@ -206,6 +206,15 @@ struct search {
 	void *context;
 };
 
+static void find_real_name(SC_HANDLE manager, const wchar_t *display_name, struct service *service)
+{
+	wchar_t name[SCM_NAME_UNITS];
+	DWORD size = SCM_NAME_UNITS;
+	if (GetServiceKeyNameW(manager, display_name, name, &size) &&
+	    _wcsicmp(name, display_name) != 0)
+		(void)scm_unit_of(name, service->real_name);
+}
+
 static void inspect(const struct search *search, const wchar_t *name)
 {
 	union answer answer;
@@ -219,6 +228,8 @@ static void inspect(const struct search *search, const wchar_t *name)
 	service.is_absent = !is_known && scm_is_absent(GetLastError());
 	if (!is_known && !service.is_absent)
 		note_silence(&service);
+	if (service.is_absent && service.is_named)
+		find_real_name(search->manager, name, &service);
 	const bool is_sought = search->program == NULL ||
 	                       (is_known && runs(answer.config.lpBinaryPathName, search->program));
 	service.is_masked = is_known && answer.config.dwStartType == SERVICE_DISABLED;

@@ -21,6 +21,7 @@
 #include "daemon/platform/windows/service_main.h"
 #include "daemon/platform/windows/spawn.h"
 #include "daemon/platform/windows/system.h"
+#include "daemon/platform/windows/users.h"
 
 enum { PASSWORD_BYTES = 512, WORD_UNITS = 48, PAUSE_MS = 20, RERUN_MS = 180000, STREAMS = 2 };
 
@@ -102,6 +103,12 @@ enum code platform_share_check_mount(const char *path, struct error *error)
 {
 	(void)path, (void)error;
 	return CODE_OK;
+}
+
+bool platform_share_can_stall(const char *path)
+{
+	wchar_t wide[TEXT_PATH_UNITS];
+	return text_to_wide(path, wide, TEXT_PATH_UNITS) && is_on_share(wide);
 }
 
 /* The group SERVICE identifies a daemon that runs under another account, and its children. */

@@ -315,7 +315,7 @@ enum { LIST_BYTES = 640, OTHERS_READ = 0004 };
 
 static const char ADMINISTRATORS[] = "BA";
 
-static bool is_on_share(const wchar_t *path)
+bool is_on_share(const wchar_t *path)
 {
 	wchar_t full[TEXT_PATH_UNITS];
 	const DWORD length = GetFullPathNameW(path, TEXT_PATH_UNITS, full, NULL);

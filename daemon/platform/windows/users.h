@@ -62,6 +62,9 @@ bool account_of_process(uint32_t pid, char *sid, size_t size);
  * `rights`, or NULL if it grants none. The result points into the entry. */
 void *account_allowed(const void *entry, uint32_t rights);
 
+/* Returns whether the path is a UNC path or is on a mapped drive. */
+bool is_on_share(const wchar_t *path);
+
 /* Builds the security descriptor for a new file or directory at `path`, from the Unix permissions
  * `mode`. The caller frees *rights with LocalFree; NULL means that the directory's rights are
  * inherited. Returns false if the rights cannot be determined. */
