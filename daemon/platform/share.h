@@ -12,7 +12,8 @@
  * the login. A wrong password shows only in platform_share_enter. */
 enum code platform_share_log_in(const char *login, const char *password_file, struct error *error);
 /* Makes the shared directory the working directory. Returns CODE_NOT_FOUND if it is missing, and
- * CODE_DENIED if access or the login is refused. */
+ * CODE_DENIED if access or the login is refused. After the server has refused a password, calls
+ * fail without contacting the server until the password changes or a pause has passed. */
 enum code platform_share_enter(const char *path, struct error *error);
 /* Changes back to a local directory, so that nothing stays open on the share. */
 void platform_share_leave(void);

@@ -9,6 +9,7 @@ usage: share.py FAILOVERD
 import os
 import re
 import shutil
+import subprocess
 import sys
 from pathlib import Path
 
@@ -81,6 +82,46 @@ def one_node_runs_with_its_vote(program):
         assert not file.is_file() or PASSWORD.encode() not in file.read_bytes(), file
 
 
+def a_wrong_password_does_not_lock_the_account(program):
+    """The daemon's periodic check, which is run by hand here, must not send it either."""
+
+    def witness_is(health):
+        wait_for_status(
+            program, lambda status: status["members"][-1]["witness"]["health"] == health
+        )
+
+    (LAB / "wrong").mkdir(exist_ok=True)
+    (LAB / "refused").unlink(missing_ok=True)
+    for password in "first", "second":
+        (LAB / "wrong" / password).touch()
+    (PLACE / "password").write_text("first")
+    with running(program, "alpha"):
+        witness_is("unreachable")
+        reading = os.environ | {"FAILOVERD_CHECK_READS_ONLY": "1"}
+        periodic = subprocess.run(
+            ["wine", program, "check", *files("alpha")], env=reading, capture_output=True, text=True
+        )
+        assert " missing, " in periodic.stdout, periodic
+        (PLACE / "password").write_text("second")
+        wait_until(lambda: "second" in lines(LAB / "refused"), PLACE / "log")
+        (PLACE / "password").write_text(PASSWORD)
+        witness_is("good")
+    assert lines(LAB / "refused") == ["first", "second"]
+
+
+def a_password_in_a_code_page_is_explained(program):
+    (PLACE / "password").write_text("s\u00e9same", encoding="cp1252")
+    login = "--login", "cluster", "--password-file", r"C:\pair\password"
+    said = in_console(program, "witness", "init", r"\\nas\witness", *login, expected=REFUSED)
+    assert "save the file as UTF-8" in said, said
+
+
+def a_drive_is_not_taken_for_a_share(program):
+    (PLACE / "local").mkdir(exist_ok=True)
+    said = in_console(program, "witness", "init", r"C:\pair\local")
+    assert "the service has no mapped drives" in said, said
+
+
 def main(program):
     shutil.rmtree(SHARE, ignore_errors=True)
     SHARE.mkdir(parents=True)
@@ -93,6 +134,9 @@ def main(program):
         with (PLACE / node / "a.ini").open("a") as config:
             config.write(section)
     one_node_runs_with_its_vote(program)
+    a_wrong_password_does_not_lock_the_account(program)
+    a_password_in_a_code_page_is_explained(program)
+    a_drive_is_not_taken_for_a_share(program)
 
 
 if __name__ == "__main__":

@@ -226,6 +226,18 @@ static bool leave_to_service(const struct config_store *store, enum exit_code *r
 	return false;
 }
 
+/* A drive is not refused, because it can be a volume that all nodes share. */
+static void warn_of_drive(const struct config_member *member)
+{
+	if (member->type == WITNESS_DIRECTORY && member->store.path[1] == ':')
+		(void)fprintf(
+		    stderr,
+		    "failoverd: witness init: warning: %s is on a drive, but other nodes cannot "
+		    "reach a local disk, and the service has no mapped drives: use a path such as "
+		    "\\\\server\\share\n",
+		    member->store.path);
+}
+
 static enum exit_code check_mount(const struct config_member *member)
 {
 	struct error error;
@@ -247,6 +259,7 @@ static enum exit_code prepare(const struct options *options, struct plan *plan)
 
 	if (result != EXIT_DONE || leave_to_service(&member->store, &result))
 		return result;
+	warn_of_drive(member);
 	memcpy(configured, member->store.id, sizeof configured);
 	/* Access the store before checking its mount, because the access makes an automounter mount
 	 * it. */

@@ -15,6 +15,7 @@
 #include <stdlib.h>
 
 #include "daemon/platform/files.h"
+#include "daemon/platform/platform.h"
 #include "daemon/platform/service_check.h"
 #include "daemon/platform/windows/lsa.h"
 #include "daemon/platform/windows/scm.h"
@@ -24,6 +25,34 @@
 #include "daemon/platform/windows/users.h"
 
 enum { PASSWORD_BYTES = 512, WORD_UNITS = 48, PAUSE_MS = 20, RERUN_MS = 180000, STREAMS = 2 };
+
+/* Servers lock an account after a few wrong passwords, and all nodes use the same account. The
+ * first pause is short, because a server that is still starting may refuse a correct password. */
+enum { FIRST_PAUSE_MS = 60 * 1000, LATER_PAUSE_MS = 60 * 60 * 1000 };
+
+/* The password of this process's logon, and whether the server has refused it. */
+struct password_use {
+	uint8_t digest[crypto_generichash_BYTES];
+	struct instant retry_at;
+	bool is_logged_in, is_refused;
+};
+
+/* This state is static because the logon belongs to the thread, and outlives an open store. */
+static struct password_use *the_password(void)
+{
+	static struct password_use use;
+	return &use;
+}
+
+/* Forgets the refusal of an earlier password if the password has changed. */
+static void use_password(const char *password, size_t length)
+{
+	struct password_use next = {.is_logged_in = true};
+	(void)crypto_generichash(next.digest, sizeof next.digest, (const uint8_t *)password, length,
+	                         NULL, 0);
+	if (memcmp(next.digest, the_password()->digest, sizeof next.digest) != 0)
+		*the_password() = next;
+}
 
 static DWORD impersonate(wchar_t *login, const wchar_t *password)
 {
@@ -57,12 +86,15 @@ enum code platform_share_log_in(const char *login, const char *password_file, st
 	    platform_secret_read(password_file, password, sizeof password, &length, error);
 	if (code != CODE_OK)
 		return code;
+	use_password(password, length);
 	const bool is_text = text_to_wide(login, wide_login, CONFIG_LOGIN_BYTES) &&
 	                     text_to_wide(password, wide_password, PASSWORD_BYTES);
 	const DWORD reason =
 	    is_text ? impersonate(wide_login, wide_password) : ERROR_NO_UNICODE_TRANSLATION;
 	sodium_memzero(password, sizeof password);
 	sodium_memzero(wide_password, sizeof wide_password);
+	if (!is_text)
+		return system_failure(error, reason, "%s: save the file as UTF-8", password_file);
 	return reason == ERROR_SUCCESS
 	           ? CODE_OK
 	           : system_failure(error, reason, "cannot log in as %s", login);
@@ -75,15 +107,36 @@ static bool is_refused_login(DWORD reason)
 	       reason == ERROR_PASSWORD_MUST_CHANGE;
 }
 
+static enum code refuse_password(const char *path, struct error *error)
+{
+	return error_set(
+	    error, CODE_DENIED,
+	    "%s: the server refuses the login: wrong user name or password; correct the "
+	    "password file, or reload to try again",
+	    path);
+}
+
 /* Calls Windows directly, because libuv reports the errors of shares as "unknown error". */
 enum code platform_share_enter(const char *path, struct error *error)
 {
+	struct password_use *use = the_password();
 	wchar_t wide[TEXT_PATH_UNITS];
 	if (!text_to_wide(path, wide, TEXT_PATH_UNITS))
 		return error_set(error, CODE_INVALID, "%s: not UTF-8", path);
-	if (SetCurrentDirectoryW(wide))
+	if (use->is_refused && instant_before(platform_now(), use->retry_at))
+		return refuse_password(path, error);
+	if (SetCurrentDirectoryW(wide)) {
+		use->is_refused = false;
 		return CODE_OK;
+	}
 	const DWORD reason = GetLastError();
+	if (use->is_logged_in &&
+	    (reason == ERROR_LOGON_FAILURE || reason == ERROR_INVALID_PASSWORD)) {
+		const int pause = use->is_refused ? LATER_PAUSE_MS : FIRST_PAUSE_MS;
+		use->retry_at = instant_plus(platform_now(), span_ms(pause));
+		use->is_refused = true;
+		return refuse_password(path, error);
+	}
 	return is_refused_login(reason)
 	           ? error_set(error, CODE_DENIED, "%s: the server refuses the login: %s", path,
 	                       text_reason(reason).text)

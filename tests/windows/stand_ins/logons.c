@@ -4,7 +4,8 @@
  * has the right "Log on as a batch job" if C:\lab\batch has a file of the same name. The token of
  * an account lacks the group Administrators. Each logon is appended to C:\lab\logons as "PID NAME",
  * each logon for other servers to C:\lab\outbound, and the account of each built-in probe to
- * C:\lab\probes.
+ * C:\lab\probes. A file server refuses a password that has a file in C:\lab\wrong, and appends it
+ * to C:\lab\refused.
  */
 #include "tests/windows/stand_ins/habits.h"
 
@@ -184,6 +185,19 @@ static NTSTATUS WINAPI log_on_local(HANDLE lsa, LSA_STRING *origin, SECURITY_LOG
 	return make_token(name, &sid, token) ? 0 : NO_MEMORY;
 }
 
+static wchar_t outbound_password[NAME_UNITS];
+static __typeof__(SetCurrentDirectoryW) *change_directory;
+
+/* A server sees the password only when the share is used. */
+static BOOL WINAPI enter_directory(const wchar_t *path)
+{
+	if (wcsncmp(path, L"\\\\", 2) != 0 || !is_listed(L"wrong", outbound_password))
+		return change_directory(path);
+	record("C:\\lab\\refused", "%ls\n", outbound_password);
+	SetLastError(ERROR_LOGON_FAILURE);
+	return FALSE;
+}
+
 /* LocalService, NetworkService, and a copy of the caller's token with credentials for servers. */
 static BOOL WINAPI log_on(const wchar_t *name, const wchar_t *domain, const wchar_t *password,
                           DWORD type, DWORD provider, HANDLE *token)
@@ -193,6 +207,7 @@ static BOOL WINAPI log_on(const wchar_t *name, const wchar_t *domain, const wcha
 	(void)provider;
 	if (type == LOGON32_LOGON_NEW_CREDENTIALS) {
 		record("C:\\lab\\outbound", "%ls at %ls with %ls\n", name, domain, password);
+		_snwprintf(outbound_password, NAME_UNITS - 1, L"%ls", password);
 		return OpenProcessToken(GetCurrentProcess(), TOKEN_ALL_ACCESS, token);
 	}
 	if (type != LOGON32_LOGON_SERVICE || !token_is_system()) {
@@ -226,6 +241,7 @@ void logons_begin(void)
 	imports_replace("advapi32.dll", "LookupAccountSidW", look_up_sid);
 	imports_replace("advapi32.dll", "LsaAddAccountRights", add_rights);
 	imports_replace("advapi32.dll", "LogonUserW", log_on);
+	change_directory = imports_replace("kernel32.dll", "SetCurrentDirectoryW", enter_directory);
 	imports_replace("netapi32.dll", "NetUserAdd", add_user);
 	imports_replace("secur32.dll", "LsaRegisterLogonProcess", connect_to_lsa);
 	imports_replace("secur32.dll", "LsaLookupAuthenticationPackage", find_package);
