@@ -20,7 +20,7 @@ enum { WORDS_MAX = 16, LIMIT_MS_MAX = 24 * 3600 * 1000, TEXT_BYTES_MAX = 128 * 1
 static const struct step {
 	const char *name, *text;
 } steps[] = {
-    {"role-step", "Looking at the new role, or preparing its service"},
+    {"role-step", "Checking the new role, or preparing its service"},
     {"receive", "Checking a configuration"},
     {"switch", "Switching to that configuration"},
     {"discard", "Discarding that configuration"},
