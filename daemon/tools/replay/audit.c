@@ -190,7 +190,11 @@ static enum code acknowledged_check(struct acknowledged *all, const struct playe
 		if (at < ROLES_MAX && inspect_role(&inspection, r, &all->roles[at]) != CODE_OK)
 			return CODE_INVALID;
 	}
-	const struct acknowledgement *pause = &all->members[inspection.self].pause;
+	struct acknowledgement *pause = &all->members[inspection.self].pause;
+	/* Only the node stores its own pause. A node that reports the loss of its state has thereby
+	 * reported the loss of that command, so only a silent loss is a finding. */
+	if (m->state_id == STATE_ID_UNKNOWN)
+		*pause = (struct acknowledgement){0};
 	if (binds(&inspection, pause) && m->pause_counter <= pause->request.follows)
 		return error_set(error, CODE_INVALID,
 		                 "%s does not know of \"%s %s\"; was its state file replaced?",

@@ -29,11 +29,9 @@ EDIT = f"sed -i 's/= 10s$/= 11s/; t; s/= 11s$/= 10s/' {CONFIGURATION}"
 BACK_UP_STATE = f"tar -C / --exclude='recording*' -cf /root/state.tar {STATE} || [ $? = 1 ]"
 RESTORE_STATE = f"rm -r /{STATE}; tar -C / -xf /root/state.tar"
 #: Commands that make sense only in a certain order. The program may refuse each of them.
-#: Only the spared node is drained: a node stores its own drain, so the audit rightly reports a lost
-#: command once the victim has lost its state.
 COMMANDS = (
-    "drain SPARED --timeout 10s",
-    "resume SPARED",
+    *(f"drain {node} --timeout 10s" for node in ("alpha", "beta")),
+    *(f"resume {node}" for node in ("alpha", "beta")),
     *(
         words.format(role)
         for role in (ROLE, WEB)
@@ -183,7 +181,6 @@ class Careless:
         undo = [words for words in COMMANDS if words.endswith("--end")]
         undo += [words for words in COMMANDS if words.startswith(("resume", "start"))]
         for words in self.dice.sample(COMMANDS, 8) + undo:
-            words = words.replace("SPARED", self.spared)
             code, out, err = self.cluster.command(self.anybody(), *words.split(), timeout=PATIENCE)
             assert code not in MISUNDERSTOOD, f"{words}: {code}: {out}{err}"
             self.dawdle(0.5)

@@ -333,7 +333,7 @@ class Soak(Careless, Campaign):
         self.must(self.anybody(), "move", WEB, self.other(self.web), "--wait")
 
     def drain(self):
-        node = self.spared  # careless.COMMANDS says why
+        node = self.either()
         self.must(self.anybody(), "drain", node)
         self.ledger.wait_commit(server=self.other(node))
         self.cluster.pages.wait_commit(server=self.other(node))
