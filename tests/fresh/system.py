@@ -117,7 +117,8 @@ class System:
         def ignored(directory, names):
             if directory == str(sources / "subprojects"):
                 return [name for name in names if not name.endswith((".wrap", "packagefiles"))]
-            return shutil.ignore_patterns(".git", "build*", "__pycache__")(directory, names)
+            builds = ["build*"] if directory == str(sources) else []
+            return shutil.ignore_patterns(".git", "__pycache__", *builds)(directory, names)
 
         shutil.copytree(sources, self.sources, symlinks=True, ignore=ignored, dirs_exist_ok=True)
         self._inside("chown", "-R", f"{self.user}:", f"/{self.sources.relative_to(self.root)}")
