@@ -68,6 +68,7 @@ subdir('config')
 subdir('daemon')
 subdir('man')
 subdir('scripts' / 'systemd')
+subdir('packaging')
 if host_machine.system() == 'windows'
   subdir('scripts' / 'windows')
 else

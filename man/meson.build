@@ -62,4 +62,8 @@ if host_machine.system() != 'windows' and get_option('b_sanitize') == 'none'
       install: true, install_tag: 'man',
       install_dir: get_option('mandir') / 'man' + page.split('.')[-1])
   endforeach
+  if lowdown.found()
+    install_symlink('failoverd-tools.8', pointing_to: 'failoverd.8', install_tag: 'man',
+      install_dir: get_option('mandir') / 'man8')
+  endif
 endif

@@ -119,10 +119,14 @@ fi
 [ "$1" -gt 0 ] ||
 	find %{_libexecdir}/failoverd/drivers -name __pycache__ -prune -exec rm -r {} + || :
 
-# Anything that an earlier daemon left running needs this program to be stopped.
+# A removal is the last chance to stop resources that a crashed daemon left running.
 %preun
 %systemd_preun failoverd.service failoverd-port.service
-[ "$1" -gt 0 ] || %{_sbindir}/failoverd cleanup >/dev/null 2>&1 || :
+if [ "$1" -eq 0 ] && ! output=$(%{_sbindir}/failoverd cleanup 2>&1); then
+	echo "$output" >&2
+	echo "warning: failoverd cleanup failed, so resources may still run on this host." >&2
+	echo "Reboot the host, or install the package again and run: failoverd cleanup" >&2
+fi
 
 %preun witness
 %systemd_preun failoverd.service failoverd-port.service
@@ -149,6 +153,8 @@ fi
 %global common_files \
 %dir %{_sysconfdir}/failoverd \
 %config(noreplace) %{_sysconfdir}/needrestart/restart.d/failoverd.service \
+%config(noreplace) %{_sysconfdir}/ufw/applications.d/failoverd \
+%{_prefix}/lib/firewalld/services/failoverd.xml \
 %{_sbindir}/failoverd \
 %{_sbindir}/failoverd-tools \
 %{_unitdir}/failoverd.service \
@@ -162,6 +168,7 @@ fi
 %{_mandir}/man7/failoverd-*.7* \
 %exclude %{_mandir}/man7/failoverd-ansible.7* \
 %{_mandir}/man8/failoverd.8* \
+%{_mandir}/man8/failoverd-tools.8* \
 %dir %{_datadir}/failoverd
 
 %files
@@ -206,6 +213,8 @@ fi
 
 %files web
 %license LICENSE
+%config(noreplace) %{_sysconfdir}/ufw/applications.d/failoverd-web
+%{_prefix}/lib/firewalld/services/failoverd-web.xml
 %{_sbindir}/failoverd-web
 %{_unitdir}/failoverd-web.service
 %{_mandir}/man8/failoverd-web.8*

@@ -64,11 +64,15 @@ packages_of() {
 	systemd* | services | soak)
 		list=("${packages_containers[@]}" "${packages_test[@]}" "${packages_writers[@]}")
 		[ "$1" != soak ] || list+=(postgresql pgbackrest pgbouncer)
+		[ "$1" != services ] || list+=("${packages_debian[@]}")
 		;;
-	ansible) list=("${packages_containers[@]}" ansible-core ansible-lint openssh-client) ;;
+	ansible)
+		list=("${packages_containers[@]}" "${packages_debian[@]}")
+		list+=(ansible-core ansible-lint openssh-client)
+		;;
 	mixed | injection) list=("${packages_containers[@]}" "${packages_windows[@]}") ;;
-	fresh) list=("${packages_containers[@]}" debian-archive-keyring) ;;
-	packages) list=("${packages_packages[@]}") ;;
+	fresh) list=("${packages_containers[@]}" "${packages_repository[@]}" debian-archive-keyring) ;;
+	packages) list=("${packages_packages[@]}" "${packages_repository[@]}" lintian) ;;
 	vm) list=("${packages_machines[@]}" "${packages_containers[@]}" "${packages_writers[@]}"
 		"${packages_test[@]}") ;;
 	agents) list=("${packages_machines[@]}" "${packages_test[@]}") ;;

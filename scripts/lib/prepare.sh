@@ -16,10 +16,12 @@ packages_test=("${packages_test_ci[@]}" openipmi ipmitool fish zsh
 packages_windows=(gcc-mingw-w64-x86-64 dpkg-dev wixl msitools lowdown osslsigncode openssl)
 # Programs for Windows run where the processor is theirs.
 [ "$(uname -m)" != x86_64 ] || packages_windows+=(wine wine64)
+# With packages_build and packages_gate, these satisfy Build-Depends in packaging/debian/control.
+packages_debian=(build-essential debhelper dh-python pkgconf python3 systemd)
+packages_repository=(apt-utils gnupg)
 packages_containers=(mmdebstrap systemd-container dpkg-dev)
 packages_writers=(python3-psycopg2 postgresql-client python3-pymysql mariadb-client-core)
-# The version of systemd decides what the unit may use.
-packages_packages=(dpkg-dev rpm xz-utils python3 git systemd gcc-mingw-w64-x86-64 wixl msitools)
+packages_packages=("${packages_debian[@]}" rpm xz-utils git gcc-mingw-w64-x86-64 wixl msitools)
 packages_machines=(qemu-system-x86 cpio)
 packages_stores=("${packages_machines[@]}" busybox-static nfs-ganesha nfs-ganesha-vfs
 	samba python3-fusepy)
