@@ -13,12 +13,13 @@ import pytest
 TESTS = Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(TESTS), str(TESTS / "systemd")]
 
-from lab import paths  # noqa: E402
+from lab import debian, paths  # noqa: E402
 from nodes import why_impossible  # noqa: E402
 from system import USER, System  # noqa: E402
 
 RELEASES = {"12": "bookworm", "13": "trixie"}
 README = (paths.ROOT / "README.md").read_text()
+PACKAGING = (paths.ROOT / "packaging/README.md").read_text()
 ANSWERS = {"[y/N]": "y\n", "[Y/n]": "y\n", "press Ctrl-C": "\x03"}
 
 pytestmark = [
@@ -67,15 +68,25 @@ def test_the_demonstration_and_the_quick_tests_need_nothing_but_the_sources(rele
     system.remove()
 
 
-def test_the_packages_are_built_with_what_the_readme_lists_and_can_be_installed(release):
-    system = make(release, "root", "package")
-    for command in (
-        "apt-get update",
-        printed("apt-get install"),
-        printed("scripts/package"),
-        "apt-get install /tmp/failoverd_*.deb /tmp/failoverd-{web,drivers}_*.deb",
-        "failoverd version",
-        "apt-get install --simulate /tmp/failoverd-witness_*.deb",
-    ):
-        must(system, command)
+def test_the_readme_builds_packages_that_apt_installs_from_a_signed_repository(release, tmp_path):
+    builder = make(release, "root", "package")
+    for command in ("apt-get update", printed("apt-get build-dep"), printed("scripts/package")):
+        must(builder, command)
+    must(builder, "apt-get install --no-install-recommends lintian")
+    assert debian.findings(must(builder, f"{debian.LINTIAN} /tmp/*.dsc /tmp/*.deb").screen) == []
+    debian.make_repository(tmp_path, **{RELEASES[release]: builder.root / "tmp"})
+    builder.remove()
+
+    # This second system has no library that the build has installed.
+    system = make(release, "root", "repository")
+    shutil.copy(tmp_path / "failoverd.gpg", system.sources)
+    commands = re.search(r"^    install .*failoverd.gpg.*\n(?:    .*\n)+", PACKAGING, re.M)[0]
+    with debian.serve(tmp_path) as url:
+        for line in commands.replace("\\\n", "").splitlines():
+            must(system, line.strip().replace("URL", url).replace("SUITE", RELEASES[release]))
+        must(system, "failoverd version")
+        must(system, "apt install failoverd-web failoverd-drivers")
+        assert "cleanup failed" not in must(system, "apt install failoverd-witness").screen
+        must(system, "failoverd version")
+        must(system, "apt purge '*failoverd*' && test ! -e /etc/failoverd")
     system.remove()

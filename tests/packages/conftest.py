@@ -5,14 +5,17 @@ import os
 import re
 import shutil
 import subprocess
+import sys
 from pathlib import Path
 
 import pytest
 
 ROOT = Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(ROOT / "tests"))
 VERSION = re.search(r"^  version: '(.*)',", (ROOT / "meson.build").read_text(), re.MULTILINE)[1]
 #: A directory that scripts/package-all has filled from the last commit: it saves a build.
 BUILT = os.environ.get("FAILOVERD_ARTIFACTS")
+MAINTAINER = {"DEBFULLNAME": "Tester", "DEBEMAIL": "tester@example.org"}
 
 
 def run(*command, **settings):
@@ -43,7 +46,7 @@ def artifacts(repository, tmp_path_factory):
     if BUILT:
         return Path(BUILT).resolve()
     out = tmp_path_factory.mktemp("artifacts")
-    run(repository / "scripts/package-all", out)
+    run(repository / "scripts/package-all", out, env=os.environ | MAINTAINER)
     return out
 
 

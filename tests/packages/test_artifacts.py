@@ -7,7 +7,7 @@ import os
 
 import pytest
 
-from conftest import VERSION, run
+from conftest import BUILT, MAINTAINER, VERSION, run
 
 NAMES = [
     "cockpit-failoverd",
@@ -121,9 +121,11 @@ def test_a_build_elsewhere_gives_the_same_bytes(repository, artifacts, tmp_path)
         tmp_path / "again",
         umask=0o077,
         env=os.environ
+        | ({} if BUILT else MAINTAINER)
         | {
             "CCACHE_DISABLE": "1",
             "CFLAGS": "-O0",
+            "DEB_BUILD_OPTIONS": "noopt nostrip",
             "LC_ALL": "C.UTF-8",
             "SOURCE_DATE_EPOCH": "1",
             "TZ": "Pacific/Kiritimati",

@@ -1,7 +1,21 @@
 # SPDX-License-Identifier: Apache-2.0
 """What is in the packages for Debian."""
 
-from conftest import files_of, program_of, run
+from conftest import BUILT, files_of, program_of, run
+from lab import debian
+
+
+def test_lintian_finds_no_fault(artifacts, packages):
+    (source,) = artifacts.glob("*.dsc")
+    assert debian.findings(run(*debian.LINTIAN.split(), source, *packages.values())) == []
+
+
+def test_the_builder_is_the_maintainer(artifacts, packages):
+    (source,) = artifacts.glob("*.dsc")
+    for package in packages.values():
+        maintainer = run("dpkg-deb", "--field", package, "Maintainer")
+        assert f"Maintainer: {maintainer}" in source.read_text()
+        assert BUILT or maintainer == "Tester <tester@example.org>\n"
 
 
 def test_the_package_of_a_witness_has_little_beside_the_program(unpacked):

@@ -26,8 +26,13 @@ def files_in(package):
 
 
 def plain(names):
-    """Debian's rpm compresses no manuals where /bin/sh is dash."""
-    return {name.removesuffix(".gz") for name in names}
+    """Debian's rpm compresses no manuals where /bin/sh is dash. Only Debian has a hook for upgrades
+    of Python, overrides for lintian, and its own directory for the completions of zsh."""
+    return {
+        name.removesuffix(".gz").replace("zsh/vendor-completions", "zsh/site-functions")
+        for name in names
+        if not name.startswith(("usr/share/python3/runtime.d/", "usr/share/lintian/"))
+    }
 
 
 def test_they_have_the_files_of_the_packages_for_debian(rpms, unpacked):

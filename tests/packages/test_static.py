@@ -14,7 +14,7 @@ from conftest import ROOT, VERSION, run
 @pytest.fixture(scope="module")
 def program(artifacts, tmp_path_factory):
     place = tmp_path_factory.mktemp("static")
-    (tarball,) = artifacts.glob("*.tar.xz")
+    (tarball,) = artifacts.glob("failoverd-*.tar.xz")
     run("tar", "-C", place, "--strip-components=1", "-xf", tarball)
     return place / "sbin/failoverd"
 

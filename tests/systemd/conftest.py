@@ -22,6 +22,7 @@ from nodes import (
     UnitCluster,
     make_base,  # noqa: E402
     make_database,
+    make_fresh,
     make_mariadb,
     make_product,
     make_services,
@@ -38,6 +39,7 @@ OWN_MACHINES = (
     "test_mariadb.py",
     "test_first_release.py",
     "test_readme.py",
+    "test_packages.py",
     "test_cookbook.py",
     "test_add_role.py",
     "test_console.py",
@@ -113,6 +115,8 @@ def pytest_xdist_make_scheduler(config, log):
 
     class ByMachines(LoadScopeScheduling):
         def _split_scope(self, nodeid):
+            # These two files share a build of the packages.
+            nodeid = nodeid.replace("test_packages.py", "test_readme.py")
             # Each campaign is long, and has a cluster of its own.
             return nodeid if "test_campaign.py" in nodeid else _own_machines(nodeid)
 
@@ -133,6 +137,11 @@ def pytest_collection_modifyitems(items):
 @pytest.fixture(scope="session")
 def product(tmp_path_factory):
     return make_product(tmp_path_factory.mktemp("systemd"))
+
+
+@pytest.fixture(scope="session")
+def packaged(tmp_path_factory):
+    return make_fresh(tmp_path_factory.mktemp("fresh"))
 
 
 @pytest.fixture(scope="session")

@@ -8,7 +8,7 @@ import pytest
 
 from conftest import open_lab
 from lab import boottime, paths
-from nodes import UNIT, FreshCluster, Manual, make_fresh
+from nodes import UNIT, FreshCluster, Manual
 
 PATIENCE = 60
 THREE_MINUTES = 180
@@ -52,11 +52,6 @@ def give_addresses(cluster, text):
     for name, listed in re.findall(pattern, text, re.M):
         for number, address in enumerate(listed.split(",")):
             cluster.members[name].host.ip(f"addr add {address.strip()}/24 dev eth{number}")
-
-
-@pytest.fixture(scope="module")
-def packaged(tmp_path_factory):
-    return make_fresh(tmp_path_factory.mktemp("fresh"))
 
 
 @pytest.fixture

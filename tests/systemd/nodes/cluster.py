@@ -205,6 +205,7 @@ class UnitCluster(Cluster):
         return [
             member.directory / "container/upper/var/lib/failoverd"
             for member in self.members.values()
+            if member.is_honest
         ]
 
     def violations(self, after=0.0):

@@ -13,6 +13,8 @@ from .cluster import UnitCluster
 
 ARCHIVE = "srv/archive"
 DATABASES = ("postgresql", "mariadb-server", "mariadb-backup", "python3-pymysql")
+#: firewalld needs /etc/protocols, but does not depend on netbase.
+FIREWALLS = ("firewalld", "netbase", "ufw")
 #: Restarts without a question what uses a replaced library, as on Ubuntu.
 NEEDRESTART = "$nrconf{restart} = 'a';\n"
 
@@ -84,9 +86,10 @@ def _make_restarter():
 def make_fresh(directory):
     """A layer over a system with needrestart, with the packages of scripts/package in /root."""
     with layer(directory, "fresh", _make_restarter()) as root:
-        made = _must([paths.ROOT / "scripts/package", root / "root"]).split()
+        _must([paths.ROOT / "scripts/package", root / "root"])
+        made = [file for file in (root / "root").glob("*.deb") if "witness" not in file.name]
         # The package for witnesses excludes the others, and needs nothing that they do not.
-        make_archive(root, *DATABASES, *(package for package in made if "witness" not in package))
+        make_archive(root, *DATABASES, *FIREWALLS, *made)
         write(root, "etc/needrestart/conf.d/lab.conf", NEEDRESTART)
         write(root, "etc/systemd/system/lab-network.service", NETWORK)
         enable(root, "lab-network.service")
