@@ -24,8 +24,8 @@ for id in 1 2; do
 		--skip-grant-tables --server-id=$id --log-bin=log --log-slave-updates 2>$id.log &
 	until sql $id 'DO 0' 2>/dev/null; do kill -0 $! && sleep 0.2; done
 done
-table="CREATE TABLE mysql.gtid_slave_pos (domain_id int unsigned,
-	sub_id bigint unsigned, server_id int unsigned NOT NULL, seq_no bigint unsigned NOT NULL,
+table="CREATE TABLE mysql.gtid_slave_pos (domain_id int unsigned, sub_id bigint unsigned,
+	server_id int unsigned NOT NULL, seq_no bigint unsigned NOT NULL,
 	PRIMARY KEY (domain_id, sub_id)); RESET MASTER"
 sql 1 "$table"
 sql 2 "$table; CHANGE MASTER TO master_host = '127.0.0.1', master_port = $((port + 1)),

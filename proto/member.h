@@ -92,7 +92,7 @@ bool member_may_be_replaced(const struct member *m, struct instant now);
 void member_witness_request(const struct member *m, struct witness_request *out);
 
 /* Returns the set of setup roles whose lease here rests on the vote of the passive witness, because
- * the other voters alone are no majority. */
+ * the other voters alone are not a majority. */
 uint64_t member_needs_witness(const struct member *m);
 /* Returns the holder of the passive witness's vote for the role, as last read, or 0. */
 uint64_t member_witness_holder(const struct member *m, uint8_t witness, uint8_t role);

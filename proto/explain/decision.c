@@ -467,7 +467,7 @@ static const struct sentence {
 	"no quorum: only {count} of {total} voters are reachable; no role can be acquired here"},
     [DECISION_SEEKING] = {"seeking", LEVEL_INFO, .write = write_seeking},
     [DECISION_WITHDRAWN] = {"withdrawn", LEVEL_INFO, .text =
-	"{role}: withdrawn from epoch {epoch}: {count} of {total} votes are no majority"},
+	"{role}: withdrawn from epoch {epoch}: {count} of {total} votes are not a majority"},
     [DECISION_TAKEN] = {"acquired", LEVEL_WARNING, .text =
 	"{role}: acquired at epoch {epoch}: {count} of {total} votes, lease {span}"},
     [DECISION_UP] = {"up", LEVEL_WARNING, .text =

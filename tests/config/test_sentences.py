@@ -63,6 +63,8 @@ def main():
             words = re.findall(r"[A-Za-z]{2,}", PLACE.sub(" ", sentence))
             if len(words) < LEAST_WORDS or any(text in sentence for text in ELSEWHERE):
                 continue
+            if sentence.endswith(".service") and " " not in sentence:  # the name of a unit
+                continue
             count += 1
             if not pattern(sentence).search(said):
                 silent.append(f"{path.relative_to(root)}: no test says: {sentence}")
