@@ -19,7 +19,8 @@ port=$((20000 + $$ % 10000))
 sql() { usr/bin/mariadb --no-defaults -S "$work/$1/socket" -BNe "$2"; }
 for id in 1 2; do
 	mkdir $id $id/mysql
-	usr/sbin/mariadbd --no-defaults --user="$(id -un)" --basedir="$work/usr" --datadir="$work/$id" \
+	usr/sbin/mariadbd --no-defaults --user="$(id -un)" --basedir="$work/usr" \
+		--datadir="$work/$id" \
 		--socket=socket --pid-file=pid --bind-address=127.0.0.1 --port=$((port + id)) \
 		--skip-grant-tables --server-id=$id --log-bin=log --log-slave-updates 2>$id.log &
 	until sql $id 'DO 0' 2>/dev/null; do kill -0 $! && sleep 0.2; done

@@ -81,7 +81,7 @@ In any case, commands that the new voters do not know of are lost.
         [
             forced,
             "the forced quorum is open: all its voters were heard and their earlier promises "
-            "have expired",
+            "have expired, so their votes now count",
             f"generation 1: {first} has a vote; a majority is 2 of 2",
             f"generation 2: {second} has a vote; a majority is 2 of 3",
         ]

@@ -137,7 +137,7 @@ static void draw_votes(struct run *run, struct plan *plan)
 }
 
 /*
- * The other file gives every member a vote, or takes one. So few read it that they are not a majority
+ * The other file gives every member a vote, or takes one. So few read it that they are no majority
  * of it: two clusters that really exist beside each other are beyond any rule.
  */
 static void draw_other_file(struct run *run, struct plan *plan)

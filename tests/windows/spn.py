@@ -15,8 +15,8 @@ from pathlib import Path
 
 #: Role: the account of its service, the verdict, and a part of the line.
 ROWS = {
-    "app": ("EXAMPLE\\svc-app$", "ok", "as which app runs"),
-    "web": ("site@example.org", "ok", "as which web runs"),
+    "app": ("EXAMPLE\\svc-app$", "ok", "the account that app runs as"),
+    "web": ("site@example.org", "ok", "the account that web runs as"),
     "own": ("LocalSystem", "warning", "but own runs as localsystem"),
     "two": (None, "warning", "several accounts"),
     "lost": (None, "warning", "no account"),

@@ -35,13 +35,13 @@ ANSWERS = {
 CASES = [
     ("", [], "ok"),
     ("?a=b%20c#d", ["status", "200", "match", "is well"], "ok"),
-    ("/", ["match", "sick"], "status 200 without the expected text"),
-    ("/sick", [], "status 503"),
-    ("/moved", ["status", "200"], "status 302, not 200"),
+    ("/", ["match", "sick"], "HTTP status 200 without the expected text"),
+    ("/sick", [], "HTTP status 503"),
+    ("/moved", ["status", "200"], "HTTP status 302, not 200"),
     ("/login", ["status", "401"], "ok"),
     ("/chunks", ["match", "is well"], "ok"),
     ("/cut", [], ".* closed the connection before the end of its answer .*"),
-    ("/endless", ["match", "ok"], "status 200 without the expected text"),
+    ("/endless", ["match", "ok"], "HTTP status 200 without the expected text"),
     ("/unfinished", ["match", "is well"], "ok"),
 ]
 REQUESTS = []

@@ -65,7 +65,7 @@ static enum code judge(const struct probe_question *question, const struct reply
 		return error_set(error, CODE_INVALID, "HTTP status %u, not %u", status,
 		                 question->status);
 	if (question->status == 0 && (status < 200 || status > 399))
-		return error_set(error, CODE_INVALID, "status %u", status);
+		return error_set(error, CODE_INVALID, "HTTP status %u", status);
 	if (question->match != NULL && !reply->is_found)
 		return error_set(error, CODE_INVALID, "HTTP status %u without the expected text",
 		                 status);

@@ -203,15 +203,15 @@ def serving(serve, context=None):
     [
         (reply("all is well"), [], "ok"),
         (reply("", "302 Found"), [], "ok"),
-        (reply("no", "500 Internal Server Error"), [], "status 500"),
+        (reply("no", "500 Internal Server Error"), [], "HTTP status 500"),
         (reply("no", "404 Not Found"), ["status", "404"], "ok"),
-        (reply("all is well"), ["status", "204"], "status 200, not 204"),
+        (reply("all is well"), ["status", "204"], "HTTP status 200, not 204"),
         (reply("all is well"), ["match", "is well"], "ok"),
-        (reply("all is well"), ["match", "sick"], "status 200 without the expected text"),
+        (reply("all is well"), ["match", "sick"], "HTTP status 200 without the expected text"),
         (reply("sick", "503 Busy"), ["match", "sick", "status", "503"], "ok"),
         (close_at_once, [], "Empty reply from server"),
         (talk_without_end, [], "ok"),
-        (talk_without_end, ["match", "ok"], "status 200 without the expected text"),
+        (talk_without_end, ["match", "ok"], "HTTP status 200 without the expected text"),
     ],
 )
 def test_a_web_server_is_believed_by_what_it_answers(serve, words, expected):
