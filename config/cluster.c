@@ -235,8 +235,8 @@ const struct rule cluster_rules[] = {
      .keys = {{SECTION_CLUSTER, "drop_voter_after"},
               {SECTION_CLUSTER, "min_voters"},
               {SECTION_NODE, "votes"}},
-     .sentence =
-         "drop_voter_after has no effect: {x} voters always keep their votes, and there are {y}"},
+     .sentence = "drop_voter_after has no effect: it never leaves fewer than {x} voters, and the "
+                 "cluster has only {y}"},
     {RULE_WARNING | RULE_COUNTS, min_voters_is_out_of_reach,
      .keys = {{SECTION_CLUSTER, "min_voters"}, {SECTION_CLUSTER, "drop_voter_after"}},
      .sentence = "a passive witness takes no part in changes of the voter set, so drop_voter_after "

@@ -239,11 +239,11 @@ static bool outgrows_witness(const struct edit *edit, struct edit_verdict *verdi
 		return false;
 	for (uint8_t r = 0; r < after->role_count; r++)
 		if (!has_role(edit->before, after->roles[r].id) && ++added > edit->witness_room)
-			return object(
-			    verdict,
-			    "the new role %s would get no owner: it needs the vote of %s, whose "
-			    "record was rewritten or is full; bring another voter back first",
-			    after->roles[r].name, before->members[w].name);
+			return object(verdict,
+			              "the new role %s would get no owner: it needs the vote of "
+			              "%s, a passive witness whose stored record was rewritten or "
+			              "is full; bring another voter back first",
+			              after->roles[r].name, before->members[w].name);
 	return false;
 }
 
@@ -414,11 +414,11 @@ static bool moves_data_in_use(const struct edit *edit, struct edit_verdict *verd
 		if (then == NULL || !edit->had[r].is_seeded || edit->had[r].is_stopped)
 			continue;
 		if (receiver != NULL)
-			return object(
-			    verdict,
-			    "%s will not know which copies of %s are current: first `failoverd "
-			    "stop %s`, and afterwards seed it on a node that was in sync",
-			    receiver, then->name, role->name);
+			return object(verdict,
+			              "role %s will not know which copies of %s are current: first "
+			              "`failoverd stop %s`, and afterwards seed the data on a node "
+			              "that was in sync",
+			              receiver, then->name, role->name);
 		if (now != NULL && strcmp(replicated_place(then), replicated_place(now)) != 0)
 			return object(
 			    verdict,
@@ -667,16 +667,17 @@ static bool is_deadlock(const struct edit *edit, struct edit_verdict *verdict)
 	const char *other = after.members[delay.wait.owner].name;
 
 	if (delay.wait.moves == NULL)
-		return object(
-		    verdict,
-		    "role %s goes from %s to %s, and each node would have to switch first: list "
-		    "the old and the new nodes in one change, and remove the old ones in the next",
-		    delay.role, stuck, other);
-	return object(
-	    verdict,
-	    "roles %s on %s and %s on %s exchange resources, and each node would have to switch "
-	    "first: `failoverd move %s %s`, so that one node has both, and try again",
-	    delay.role, stuck, delay.wait.moves->name, other, delay.wait.moves->name, stuck);
+		return object(verdict,
+		              "role %s goes from %s to %s, and each node would have to load the "
+		              "new file before the other: list the old and the new nodes in one "
+		              "change, and remove the old ones in the next",
+		              delay.role, stuck, other);
+	return object(verdict,
+	              "roles %s on %s and %s on %s exchange resources, and each node would have to "
+	              "load the new file before the other: `failoverd move %s %s`, so that one "
+	              "node has both, and try again",
+	              delay.role, stuck, delay.wait.moves->name, other, delay.wait.moves->name,
+	              stuck);
 }
 
 static struct edit_verdict judge_from(const struct edit *edit, unsigned objections, uint8_t first)

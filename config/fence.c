@@ -259,8 +259,9 @@ static bool hosts_are_separate(const struct subject *on, struct evidence *eviden
 
 const struct rule fence_rules[] = {
     {RULE_WARNING, hosts_are_separate, .a = IN_FENCE, .b = IN_FENCE,
-     .sentence = "{a} and {b} name different hosts, so a forgotten copy of the machine would prove "
-                 "it off; list all hosts in one section, separated by commas"},
+     .sentence =
+         "{a} and {b} name different Hyper-V hosts, so a powered-off copy of the virtual machine "
+         "would count as proof of fencing; list all hosts in one section, separated by commas"},
     {RULE_ERROR, status_is_no_proof, .a = IN_FENCE, .keys = {{SECTION_FENCE, "early_status"}},
      .sentence = "{a}: {x} reports a suspended machine as off, which would resume with its roles; "
                  "remove early_status"},

@@ -425,8 +425,8 @@ const struct rule replicated_rules[] = {
                  "list '{x}' first"},
     {RULE_WARNING, follows_another, .a = IN_ROLE, .b = IN_RESOURCE,
      .keys = {{SECTION_ROLE, "with"}, {SECTION_ROLE, "resources"}},
-     .sentence = "{a} is down while '{x}' is on a node whose copy of {b} is not in sync; set the "
-                 "key 'with' in '{x}' instead"},
+     .sentence = "{a} cannot run whenever role '{x}' is on a node whose copy of {b} is not in "
+                 "sync; set the key 'with' in '{x}' instead"},
     {RULE_WARNING, exports_drbd_without_address, .a = IN_ROLE, .b = IN_RESOURCE,
      .keys = {{SECTION_ROLE, "resources"}},
      .sentence = "{a}: the NFS server '{x}' may acknowledge writes that {b} has lost when the "

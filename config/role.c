@@ -725,7 +725,7 @@ const struct rule role_rules[] = {
      .sentence = "{a} has influence = no, but no key 'with', so the key has no effect"},
     {RULE_WARNING, role_cannot_follow_everywhere, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "nodes"}, {SECTION_ROLE, "with"}},
-     .sentence = "{a} is down while '{x}' is on {y}, which is not among its nodes"},
+     .sentence = "{a} cannot run whenever role '{x}' is on {y}, which is not among its nodes"},
     {RULE_WARNING, roles_exclude_each_other, .a = IN_ROLE, .b = IN_ROLE,
      .keys = {{SECTION_ROLE, "never_with"}, {SECTION_ROLE, "nodes"}},
      .sentence = "{a} and {b} never run at the same time: '{x}' is the only node of both, and "

@@ -277,7 +277,9 @@ static const char *find_gap(const struct reader *reader, const struct route_entr
 	if (entry->hop_count > 0)
 		return find_gap_of_hops(entry);
 	if (is_forwarded != has_next_hop)
-		return is_forwarded ? "'via' or 'dev'" : "neither 'via' nor 'dev' for such a route";
+		return is_forwarded ? "'via' or 'dev'"
+		                    : "neither 'via' nor 'dev' for a blackhole, unreachable, "
+		                      "prohibit or throw route";
 	return NULL;
 }
 

@@ -340,8 +340,8 @@ const struct rule address_rules[] = {
      .sentence = "the name of {a}, which has several addresses, is too long; at most {x} "
                  "characters are allowed"},
     {RULE_ERROR, list_name_is_taken, .a = IN_RESOURCE, .keys = {{SECTION_RESOURCE, "address"}},
-     .sentence = "{a} has several addresses, and one of them is called '{x}': rename the other "
-                 "resource of that name"},
+     .sentence = "{a} has several addresses, and one of them automatically gets the resource name "
+                 "'{x}': rename the other resource of that name"},
     {RULE_ERROR, list_role_has_too_many, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "resources"}, {SECTION_RESOURCE, "address"}},
      .sentence = "{a} has {x} resources, because each address counts as one; at most {y} are "

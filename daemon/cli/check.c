@@ -29,7 +29,7 @@ static const struct cli_option html_option = {.name = "--html",
 static const struct cli_option timing_option = {
     .name = "--timing",
     .value = "TIME",
-    .help = "measure for TIME (60s) how short a lease can be; 0: use the daemon's data",
+    .help = "measure the shortest safe lease for TIME (60s); 0: use past measurements",
     .implied = "60s",
     .check = option_check_day};
 

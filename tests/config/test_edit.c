@@ -147,8 +147,9 @@ START_TEST(a_witness_whose_vote_is_needed_must_have_room_for_a_new_role)
 	begin(SHARE WEB APP, SHARE SHOP APP);
 	edit.heard = edit.voting = member_bit(setup_passive(&before.setup));
 	assert_refused(EDIT_UNSAFE,
-	               "the new role shop would get no owner: it needs the vote of share, whose "
-	               "record was rewritten or is full; bring another voter back first");
+	               "the new role shop would get no owner: it needs the vote of share, a "
+	               "passive witness whose stored record was rewritten or is full; bring "
+	               "another voter back first");
 	edit.witness_room = 1;
 	assert_accepted();
 }
@@ -209,8 +210,9 @@ START_TEST(seeded_data_keeps_its_role)
 	      "[role store]\nnodes = alpha, beta\nresources = data\n" DATA "param.path = /srv/a\n");
 	edit.had[0].is_seeded = true;
 	assert_refused(EDIT_UNSAFE,
-	               "store will not know which copies of data are current: first `failoverd "
-	               "stop db`, and afterwards seed it on a node that was in sync");
+	               "role store will not know which copies of data are current: first "
+	               "`failoverd stop db`, and afterwards seed the data on a node that was in "
+	               "sync");
 	edit.had[0].is_stopped = true;
 	ck_assert_int_eq(edit_judge(&edit, EDIT_UNSAFE).objection, EDIT_ACCEPTED);
 	assert_refused(EDIT_NEEDS_FORCE,
@@ -300,8 +302,9 @@ START_TEST(two_nodes_cannot_exchange_their_roles_in_one_edit)
 	edit.had[1] = edit.have[1] = up_on("beta");
 	assert_refused(
 	    EDIT_DEADLOCK,
-	    "role b goes from beta to alpha, and each node would have to switch first: list the "
-	    "old and the new nodes in one change, and remove the old ones in the next");
+	    "role b goes from beta to alpha, and each node would have to load the new file "
+	    "before the other: list the old and the new nodes in one change, and remove the old "
+	    "ones in the next");
 }
 END_TEST
 
@@ -320,8 +323,9 @@ START_TEST(two_roles_exchange_resources_only_on_one_node)
 	               "b` here, to avoid an outage");
 	assert_refused(
 	    EDIT_DEADLOCK,
-	    "roles b on beta and a on alpha exchange resources, and each node would have to switch "
-	    "first: `failoverd move a beta`, so that one node has both, and try again");
+	    "roles b on beta and a on alpha exchange resources, and each node would have to load "
+	    "the new file before the other: `failoverd move a beta`, so that one node has both, "
+	    "and try again");
 }
 END_TEST
 

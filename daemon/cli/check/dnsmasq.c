@@ -48,8 +48,8 @@ static void check_file(struct check *check, const struct config_resource *resour
 			if (line_constructs(line, resource->interface))
 				check_warning(
 				    check, check_name(resource->name, "dnsmasq").text,
-				    "with the constructor in %s, clients get addresses that "
-				    "expire within seconds; name the prefix in dhcp-range instead",
+				    "with 'constructor:' in %s, clients get addresses that expire "
+				    "within seconds; name the prefix in dhcp-range instead",
 				    path);
 		}
 	free(text);

@@ -560,10 +560,10 @@ static void check_options(struct check *check, const char *row, const struct con
 		    "make timeout longer",
 		    pauses_of(fence));
 	else if (check->config->setup.is_pair && seconds_of(fence, "delay") > 0)
-		check_warning(
-		    check, row,
-		    "two nodes without a witness already take turns, and a delay can make both cut "
-		    "the power at once: remove the delay, and list the preferred node first");
+		check_warning(check, row,
+		              "two nodes without a witness already take turns at fencing, and a "
+		              "delay can make both cut the power at once: remove the delay, and "
+		              "list the preferred node first");
 	while (option_next(&fence->options, &name, &value))
 		if (strncmp(name, "pcmk_", strlen("pcmk_")) == 0)
 			check_warning(
