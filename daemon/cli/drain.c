@@ -288,7 +288,9 @@ static enum exit_code fail_back(const struct options *options, const char *node)
 		if (!is_away_from_home(role, node))
 			continue;
 		if (penalty_on(status, role, node) > penalty_on(status, role, owner))
-			(void)printf("%s stays on %s, which has a lower penalty\n", name, owner);
+			(void)printf(
+			    "%s stays on %s, which has a lower penalty for failing probes\n", name,
+			    owner);
 		else if (move_back(options, name, node, true) != EXIT_DONE)
 			result = EXIT_REFUSED;
 	}

@@ -41,7 +41,7 @@ static void print_plan(const cJSON *plan, bool are_off)
 	else
 		(void)printf(
 		    "The others are not a majority without these voters.\n"
-		    "Guaranteed: no role has two owners, and no command is lost.\n"
+		    "Guaranteed: no role has two owners, and no operator's command is lost.\n"
 		    "Not guaranteed: either, if quorum is forced on another side as well.\n");
 	if (risk != NULL)
 		(void)printf(
@@ -63,8 +63,8 @@ static enum exit_code wait_until_open(const struct options *options, double forc
 		    result == EXIT_DONE && !is_open && !wait_again(end, ASK_AGAIN_MS);
 
 		if (is_open)
-			(void)printf("The new voters count. The other members get their votes back "
-			             "when they return.\n");
+			(void)printf("The new voter set is in effect. The other members get their "
+			             "votes back when they return.\n");
 		if (is_late)
 			(void)fprintf(
 			    stderr, "failoverd: %s: %s\n", ACTION,
@@ -132,8 +132,8 @@ const struct subcommand command_force_quorum = {
     .run = run_force_quorum,
     .summary = "declare the voters when most of them are lost",
     .details =
-	"Run it on one of the new voters, on one side only. Prints what is and is not "
-	"guaranteed afterwards, asks for confirmation, and waits until the new voters "
-	"count. Every member logs who did it, when and why. It also founds a new cluster without "
-	"all of its members, and restarts one whose members were all restored from backups.",
+	"Run it on one of the new voters, on one side only. Prints what is and is not guaranteed "
+	"afterwards, asks for confirmation, and waits until the new voter set is in effect. Every "
+	"member logs who did it, when and why. It also founds a new cluster without all of its "
+	"members, and restarts one whose members were all restored from backups.",
 };

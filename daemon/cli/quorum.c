@@ -168,7 +168,7 @@ static void print_pairs(struct survey *survey, const cJSON *members)
 	(void)snprintf(text, sizeof text, "any two failures at once: %s%.900s",
 	               outages == 0       ? "no outage"
 	               : outages == pairs ? "an outage"
-	                                  : "an outage only of ",
+	                                  : "an outage only if they are ",
 	               outages < pairs ? fatal : "");
 	(void)printf("\n");
 	paint_sentence(&survey->paint, PAINT_PLAIN, '-', text);
@@ -206,8 +206,8 @@ static void print_drop_voter_after(const cJSON *generation)
 		return;
 	view_ms(json_get(generation, "drop_voter_after_ms"), after);
 	(void)printf(
-	    "drop_voter_after: a voter that is silent for %s loses its vote, down to %.0f\n", after,
-	    json_double(generation, "min_voters"));
+	    "drop_voter_after: a voter that is silent for %s loses its vote, down to %.0f voters\n",
+	    after, json_double(generation, "min_voters"));
 }
 
 static void print_votes(const cJSON *status)

@@ -318,7 +318,7 @@ static enum exit_code plan(struct rehearsal *rehearsal)
 			refuse_step(rehearsal, &procedure);
 			result = EXIT_REFUSED;
 		} else if (result == EXIT_DONE && procedure_print(&procedure, NULL) > 1) {
-			(void)printf("the move to %s will move:\n", node);
+			(void)printf("the move to %s affects these roles:\n", node);
 			(void)procedure_print(&procedure, stdout);
 			note_displaced(rehearsal, &procedure);
 		}

@@ -12,7 +12,7 @@ static const struct cli_option reload_option = {
 static const struct cli_option all_copies_option = {
     .name = "--all-copies", .help = "restart all copies of replicated data, one at a time"};
 static const struct cli_option copy_option = {
-    .name = "--copy", .value = "NODE", .help = "act only on the copy of the data on this node"};
+    .name = "--copy", .value = "NODE", .help = "act only on NODE's copy of the replicated data"};
 
 /* --timeout of `restart`. The default is long, because the resources' own timeouts, or the loss of
  * the owner, end a restart anyway. */

@@ -492,8 +492,8 @@ static bool wait_until_well(const struct options *options, const char *member, b
 			return true;
 	} while (wait_again(end, ASK_AGAIN_MS));
 	(void)fprintf(stderr,
-	              "failoverd: roll: not all members are healthy again after %s; see "
-	              "`failoverd status`\n",
+	              "failoverd: roll: not all members are healthy again after the command for "
+	              "%s; see `failoverd status`\n",
 	              member);
 	return false;
 }
@@ -791,7 +791,7 @@ const struct subcommand command_roll = {
     .most = OPERANDS_MAX,
     .options = {&option_dry_run, &option_without, &option_state_dir, CLIENT_OPTIONS},
     .run = run_roll,
-    .summary = "run a command for each member in turn, without its roles",
+    .summary = "drain each member in turn, and run a command for it",
     .details = "For upgrades and reboots. Drains the member, runs COMMAND here with %m replaced by "
 	       "its name, waits until all members are healthy again (--timeout), and resumes it. "
 	       "Members without a role come first, this host last. Stops at the first failure; "

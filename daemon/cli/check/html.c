@@ -133,10 +133,10 @@ static void print_roles(const cJSON *found)
 	{
 		(void)printf("<tr>");
 		print_element("th", json_string(role, "name", "?"));
-		(void)printf("<td>%.3f s</td><td>at most %.0f s%s</td></tr>\n",
-		             check_takeover_ms(found, role) / 1000,
-		             json_double(role, "start_ms") / 1000,
-		             json_is(role, "may_start_longer") ? ", or what its units allow" : "");
+		(void)printf(
+		    "<td>%.3f s</td><td>at most %.0f s%s</td></tr>\n",
+		    check_takeover_ms(found, role) / 1000, json_double(role, "start_ms") / 1000,
+		    json_is(role, "may_start_longer") ? ", or as long as its units allow" : "");
 	}
 	(void)printf("</table>\n");
 }
@@ -190,7 +190,7 @@ void check_host_html(const cJSON *result)
 	const cJSON *row;
 	char summary[64];
 
-	(void)snprintf(summary, sizeof summary, "Missing: %.0f, warnings: %.0f, on",
+	(void)snprintf(summary, sizeof summary, "Missing: %.0f, warnings: %.0f; checked on",
 	               json_double(result, "missing"), json_double(result, "warnings"));
 	print_head(result, summary);
 	(void)printf("<table>\n<tr><th>VERDICT</th><th>SUBJECT</th><th>FINDING</th></tr>\n");

@@ -192,10 +192,10 @@ static void check_applied_copy(struct check *check)
 	const uint64_t in_use = applied_digest(check->options->state_dir);
 
 	if (copy != 0 && in_use != 0 && copy != in_use)
-		check_warning(
-		    check, "applied copy",
-		    "it is outdated, so a start would apply even an unsafe edit, and a push "
-		    "could not roll back: run `failoverd reload`");
+		check_warning(check, "applied copy",
+		              "the saved copy of the configuration in use is outdated, so a start "
+		              "would apply even an unsafe edit, and a push could not roll back: "
+		              "run `failoverd reload`");
 }
 
 /* Warns if this host yields its roles to others because of its version. */

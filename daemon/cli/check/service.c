@@ -583,8 +583,8 @@ void check_stop_time(struct check *check, const struct config_resource *resource
 	span_text(span_ms(time.longest.ns / 1000000 + 1), longest);
 	if (!time.is_known)
 		check_ok(check, row.text,
-		         "the stop time was not measured since this host booted; it should take at "
-		         "most half of release (%s)",
+		         "the stop time was not measured since this host booted; it should be at "
+		         "most half of the setting `release` (%s)",
 		         release);
 	else if (stop_time_is_long(&time, timing))
 		check_warning(check, row.text,
@@ -593,8 +593,8 @@ void check_stop_time(struct check *check, const struct config_resource *resource
 		              "longer release, or escalate, watchdog or fence",
 		              longest, release);
 	else
-		check_ok(check, row.text, "the stop took up to %s; release is %s", longest,
-		         release);
+		check_ok(check, row.text, "the longest stop took %s; the setting `release` is %s",
+		         longest, release);
 }
 
 void check_overlap(struct check *check, const struct config_resource *resource)

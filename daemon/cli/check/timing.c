@@ -282,13 +282,13 @@ static void judge(struct check *check, const struct sample *sample)
 	span_text(timing->lease, lease);
 	if (sample->count == 0 || is_too_coarse(sample, timing->lease))
 		check_ok(check, "lease",
-		         "whether this host can keep %s is not measured yet: see `failoverd "
-		         "check --timing`",
+		         "whether this host can keep a lease of %s is not measured yet: see "
+		         "`failoverd check --timing`",
 		         lease);
 	else if (lost > 0)
 		check_warning(check, "lease",
-		              "this host or its network is too slow for %s: %" PRIu64 " of %" PRIu64
-		              " renewals since the daemon started would have "
+		              "this host or its network is too slow for a lease of %s: %" PRIu64
+		              " of %" PRIu64 " renewals since the daemon started would have "
 		              "been too late; see `failoverd check --timing`",
 		              lease, lost, sample->count);
 	else

@@ -401,7 +401,7 @@ static void explain_by_owner(struct cause *cause, const struct incident *inciden
 		its.role = leader->role;
 		its.loss = leader;
 		its.epoch = leader->epoch;
-		describe(cause, "it stopped with %s: ", leader->role);
+		describe(cause, "it stopped together with role %s: ", leader->role);
 		describe_decision(cause, &its, leader);
 	} else {
 		describe_decision(cause, incident, decision);

@@ -564,7 +564,8 @@ static enum exit_code confirm_existing(struct addition *addition, const cJSON *s
 	}
 	(void)printf("Role %s exists already; nothing was changed\n", addition->role.name);
 	if (!options->dry_run && role_step_has_saved(options->config, addition->role.unit)) {
-		(void)puts("An interrupted command has left saved settings; removing them");
+		(void)puts("An interrupted `config add-role` has left a backup of the service's "
+		           "settings; removing it");
 		if (find_members(addition, status) &&
 		    reach_open(&addition->reach, options, &addition->host->config) == EXIT_DONE)
 			forget_settings(addition);

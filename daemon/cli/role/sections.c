@@ -203,7 +203,7 @@ static const char *find_conflict(const struct config_resource *one, const struct
 	if (has_unit(one, role->unit))
 		return "this service already, and a service can be in one resource only";
 	if (strcasecmp(one->followed_unit, role->unit) == 0 && role->unit[0] != '\0')
-		return "this service to follow, so another system starts and stops it";
+		return "this service with type = follow, so another system starts and stops it";
 	if (has_address(one, role))
 		return "this address already: choose another one";
 	return has_record(one, role) ? "this DNS name already: choose another one" : NULL;

@@ -112,7 +112,7 @@ void config_diff_print(const cJSON *lines, const struct paint *paint)
 		           text_of(line), 4);
 	}
 	if (cJSON_GetArraySize(lines) == 0)
-		(void)printf("    (in the order of the sections or of the probes)\n");
+		(void)printf("    (only the order of the sections or of the probes differs)\n");
 }
 
 /* Compares the digests of the two files. The lines cannot decide, because they hold each host's own

@@ -74,7 +74,7 @@ static void preview(struct plan *plan, const char *run_dir)
 	const cJSON *role;
 
 	if (config == NULL) {
-		buffer_add(plan->lines, "resources: not known: out of memory\n");
+		buffer_add(plan->lines, "resources: cannot tell what changes: out of memory\n");
 		return;
 	}
 	config_copy(config, plan->after);
@@ -99,7 +99,7 @@ static void preview(struct plan *plan, const char *run_dir)
 	}
 	if (reload_preview(&asked, stopped, (struct preview_listener){note_act, plan}, &error) !=
 	    CODE_OK)
-		buffer_add(plan->lines, "resources: not known: %s\n", error.text);
+		buffer_add(plan->lines, "resources: cannot tell what changes: %s\n", error.text);
 	free(config);
 }
 

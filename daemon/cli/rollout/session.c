@@ -342,7 +342,8 @@ bool push_session_open(struct push_session **session, const struct options *opti
 		free(made);
 		(void)command_fail(options, "%s",
 		                   self == NO_MEMBER
-		                       ? "the file lacks this host: push it from another member"
+		                       ? "this host is not a member in the new configuration: push "
+		                         "it from another member"
 		                       : "there is no memory to wait for the other members");
 		return false;
 	}

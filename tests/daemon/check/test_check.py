@@ -34,7 +34,7 @@ def test_check_of_a_short_lease_says_what_it_takes(host):
     assert result.code == DONE, result.text
     assert "the lease of 36ms is short" in result.text
     assert " latency: " in result.out
-    assert "whether this host can keep 36ms is not measured yet" in result.out
+    assert "whether this host can keep a lease of 36ms is not measured yet" in result.out
 
 
 def test_the_last_line_counts_the_rows_and_is_good_english(host):
