@@ -84,7 +84,7 @@ static void print_fate(const cJSON *copy, const char *node)
 	if (strcmp(name, node) == 0)
 		(void)printf("%s: %s\n", name,
 		             is_empty ? "has no data: the role begins with none"
-		                      : "its data becomes that of the role");
+		                      : "its data becomes the initial data of the role");
 	else
 		(void)printf("%s: gets a copy from %s%s\n", name, node,
 		             is_empty ? "" : "; any data that it has is kept aside");

@@ -263,7 +263,7 @@ static const char *rank_of(const cJSON *role, const cJSON *node, bool is_later, 
 		return ", but its probes have no result yet";
 	if (json_double(node, "penalty") >
 	    json_double(view_node(role, json_string(role, "next", "")), "penalty"))
-		return ", but ranked lower for that";
+		return ", but ranked lower for that penalty";
 	return is_later ? ", but listed later" : ", but ranked lower because of another role";
 }
 
@@ -367,7 +367,8 @@ static void print_resource(const cJSON *resource, int width, const struct paint 
 	if (cJSON_IsNumber(json_get(resource, "stop_longest_ms"))) {
 		view_ms(json_get(resource, "stop_last_ms"), last);
 		view_ms(json_get(resource, "stop_longest_ms"), longest);
-		(void)snprintf(stop, sizeof stop, "(stop took %s, at most %s) ", last, longest);
+		(void)snprintf(stop, sizeof stop, "(last stop took %s, longest %s) ", last,
+		               longest);
 	}
 	view_ms(json_get(resource, "action_in_ms"), wait);
 	if (cJSON_IsString(json_get(resource, "action")))
@@ -507,7 +508,7 @@ static void print_role(const cJSON *status, const cJSON *role, const struct pain
 	}
 	view_ms(json_get(vote, "promised_ms"), span);
 	if (cJSON_IsString(json_get(vote, "holder")))
-		paint_text(paint, "vote of this member: %s, for %s\n",
+		paint_text(paint, "vote of this member: %s, for another %s\n",
 		           json_string(vote, "holder", "?"), span);
 	else
 		paint_text(paint, "vote of this member: free\n");
@@ -619,7 +620,7 @@ static void print_store(const cJSON *store, const struct paint *paint)
 		return;
 	view_ms(json_get(store, "took_ms"), took);
 	view_ms(json_get(store, "took_99_ms"), took_99);
-	paint_text(paint, "%s %s: %s; the last answer took %s, 99 of 100 at most %s\n",
+	paint_text(paint, "%s %s: %s; the last answer took %s, 99th percentile %s\n",
 	           json_string(store, "type", "?"), json_string(store, "path", "?"),
 	           json_string(store, "health", "?"), took, took_99);
 	cJSON_ArrayForEach(role, json_get(store, "holders"))
@@ -646,7 +647,8 @@ static void print_member_detail(const cJSON *status, const cJSON *member, const 
 	if (flags[0] != '\0')
 		paint_text(paint, "%s\n", flags);
 	if (cJSON_IsNumber(json_get(member, "clock_off_ms")))
-		paint_text(paint, "failoverd %s, wall clock %+.1f s\n",
+		paint_text(paint,
+		           "failoverd %s, clock offset %+.1f s from the median of all members\n",
 		           json_string(member, "version", "?"),
 		           json_double(member, "clock_off_ms") / 1000);
 	view_sentences_about(status, member, paint);

@@ -211,8 +211,9 @@ static void say_failback(const struct dry_run *run, struct forecast *forecast, u
 	const uint8_t harmed = find_harm(&moved, role);
 
 	if (penalty_on(forecast, role, node) > penalty_on(forecast, role, owner)) {
-		json_sentence(run->lines, "%s would stay on %s, which has a lower penalty.", name,
-		              here);
+		json_sentence(run->lines,
+		              "%s would stay on %s, which has a lower penalty for failing probes.",
+		              name, here);
 	} else if (!can_move || (harmed != ROLES_MAX && moved.roles[harmed].is_uncertain)) {
 		json_sentence(run->lines, "%s would stay on %s: %s.", name, here,
 		              reason_of(&moved, can_move ? harmed : role, text));

@@ -102,7 +102,7 @@ void dry_run_stopped_resources(const struct dry_run *run, uint8_t role, uint8_t 
 		if ((roles & stopped) == 0 || resource->turn != 0)
 			continue;
 		if (others != 0)
-			json_sentence(run->lines, "The resource %s would keep running for %s.",
+			json_sentence(run->lines, "The resource %s would keep running for role %s.",
 			              resource->name, first_of(run, others));
 		else
 			add_name(resource->everywhere ? &everywhere : &local, resource->name);

@@ -275,7 +275,7 @@ static void refuse_living(const struct setup *setup, struct control_client *clie
 {
 	struct buffer text = {0};
 
-	buffer_add(&text, "not off, as far as this member can tell: ");
+	buffer_add(&text, "these members still seem to be running: ");
 	names_list(setup, alive, &text);
 	buffer_add(&text, "; name each with --voters, or switch it off");
 	control_refuse(client, text.has_failed ? "out of memory" : text.text);
@@ -397,7 +397,7 @@ void handle_force_quorum(const struct call *call)
 	member_view_membership(call->daemon->member, platform_now(), &view);
 	json = cJSON_CreateObject();
 	(void)cJSON_AddBoolToObject(json, "ok", true);
-	(void)cJSON_AddStringToObject(json, "text", "the voters are forced");
+	(void)cJSON_AddStringToObject(json, "text", "the new voter set is forced");
 	json_number(json, "forced_before", view.succession->id.force);
 	event.as.force.others_are_off = call->request->others_are_off;
 	event.as.force.reason = reason;

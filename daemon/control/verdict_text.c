@@ -143,7 +143,8 @@ static const char *const unfit_sentences[UNFIT_REASONS] = {
     [UNFIT_LEAVING] = "its daemon is shutting down",
     [UNFIT_PAUSED] = "it is paused: `failoverd resume` it first",
     [UNFIT_RESOURCE] = "it lacks what a resource needs: see `failoverd status` there",
-    [UNFIT_FAILED] = "it failed there recently or may still run there: see status and log there",
+    [UNFIT_FAILED] =
+	"the role failed there recently or may still run there: see status and log there",
     [UNFIT_FOLLOW] = "the system that the role follows is not active there",
     [UNFIT_YIELDS] = "a [match], its clock or its version differs: see `failoverd status`",
     [UNFIT_STALE] = "its copy of the data is not in sync: see `failoverd status`",

@@ -153,7 +153,7 @@ static void start_first_worker(struct guard *guard)
 	guard->start_at = instant_plus(failed_at, delay);
 	if (instant_before(now, guard->start_at))
 		log_event(guard->log, EVENT_ID_GUARD, LEVEL_INFO,
-		          "guard: the last start has failed: waiting %" PRId64 " ms",
+		          "guard: the worker failed to start last time: waiting %" PRId64 " ms",
 		          instant_since(guard->start_at, now).ns / 1000000);
 }
 
@@ -454,7 +454,7 @@ static bool may_kill(void *context, const struct ledger_entry *entry)
 		return true;
 	if (!guard->has_refused)
 		log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR,
-		          "guard: resource %s: not killing what the ledger names: the daemon did "
+		          "guard: resource %s: not killing its recorded process: the daemon did "
 		          "not start that process",
 		          entry->resource);
 	guard->has_refused = true;

@@ -210,9 +210,9 @@ const struct subcommand command_certificate = {
     .most = 2,
     .run = run_certificate,
     .summary = "print the digest and the expiry of a certificate",
-    .details = "For matches. PARTS is 0 for the fingerprint, or a sum of 2 (subject), 4 (issuer) "
-	       "and 8 (public key). The expiry is in milliseconds since 1970.\nExit code 3: there "
-	       "is no such certificate.",
+    .details = "For [match] sections. PARTS is 0 for the fingerprint, or a sum of 2 (subject), 4 "
+	       "(issuer) and 8 (public key). The expiry is in milliseconds since 1970.\n"
+	       "Exit code 3: there is no such certificate.",
 };
 
 const struct subcommand command_unit = {

@@ -19,7 +19,7 @@ static const struct cli_option members_option = {
 static const struct cli_option preset_option = {
     .name = "--preset", .value = "NAME", .help = "timing: lan, fast, ultra or wan (lan)"};
 static const struct cli_option virtual_address_option = {
-    .name = "--virtual-address", .value = "ADDRESS/PREFIX", .help = "address of the first role"};
+    .name = "--virtual-address", .value = "ADDRESS/PREFIX", .help = "virtual IP of the first role"};
 static const struct cli_option interface_option = {
     .name = "--interface", .value = "NAME", .help = "network interface of the virtual address"};
 static const struct cli_option role_option = {

@@ -102,7 +102,9 @@ void compose_first(struct buffer *out, const struct first_file *file,
 	buffer_add(out, "; The same file is on every member. failoverd.ini(5) has all keys.\n"
 	                "[cluster]\n");
 	buffer_add(out, "name   = %s\ntiming = %s\n", file->cluster, file->timing);
-	buffer_add(out, "; Random. Keep it, and so this file, from other users.\ndigest_key = %s\n",
+	buffer_add(out,
+	           "; A random secret: do not let other users read this file.\n"
+	           "digest_key = %s\n",
 	           key);
 	compose_member(out, &file->self, true);
 	for (size_t i = 0; i < guests->count; i++)
@@ -164,7 +166,7 @@ static void joined(void *context, const struct join_guest *guest, const struct a
 static void left(void *context, const struct join_guest *guest)
 {
 	(void)context;
-	(void)printf("%s has left; its command can be repeated\n", guest->name);
+	(void)printf("%s has disconnected; run its `failoverd join` command again\n", guest->name);
 	(void)fflush(stdout);
 }
 

@@ -162,7 +162,7 @@ static enum exit_code try_store(const struct config *config)
 	span_text(span_ms(took.longest.ns / 1000000 + 1), longest);
 	span_text(span_ms((took.longest.ns / 1000000 + 1) * LEASE_ANSWERS), lease);
 	(void)printf("Of two concurrent writes, one succeeds, in %d of %d trials.\n"
-	             "A write takes %s, at most %s: enough for leases of %s and longer.\n",
+	             "Median write time %s, longest %s: enough for leases of %s and longer.\n",
 	             RACES, RACES, usual, longest, lease);
 	return EXIT_DONE;
 }
@@ -272,7 +272,7 @@ static enum exit_code prepare(const struct options *options, struct plan *plan)
 		              "directory is mounted there, or it was emptied; if its votes "
 		              "are lost, remove `id` from its section and run this again");
 	if (result == EXIT_DONE) {
-		(void)printf("%s has the vote of a witness in cluster %s.\n",
+		(void)printf("%s stores the vote of a witness in cluster %s.\n",
 		             witness_place(&member->store), config->cluster);
 		(void)fflush(stdout);
 		result = try_store(config);

@@ -105,7 +105,7 @@ def test_stop_and_start_name_followers_shared_resources_and_roles_that_make_room
     said = come_true(family, "stop", "web")
     assert listed(said, "stop") == done(family, "stop") == {"app", "smtp"}
     assert "mail would stop on alpha: it follows web." in said
-    assert "The resource disk would keep running for files." in said
+    assert "The resource disk would keep running for role files." in said
     assert "batch would start on alpha." in said
     assert foretell(family, "stop", "web") == "web is already stopped\n"
     assert "mail would stay down" in foretell(family, "start", "mail")
