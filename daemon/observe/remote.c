@@ -309,7 +309,8 @@ static void take_piece(struct remote *remote, uint8_t member, const struct reply
 	    span_plus(span_ms(PAUSE_MS), span_times(fetch->round_trip, PATIENT_TRIPS));
 	if (piece->length == 0 || piece->edition == fetch->known) {
 		end(remote, fetch,
-		    piece->length == 0 ? "the member has no such document" : "it is unchanged");
+		    piece->length == 0 ? "the member does not have the requested information"
+		                       : "it is unchanged");
 		return;
 	}
 	/* Ignore a late piece of an earlier edition, which the next edition has overtaken. */

@@ -121,7 +121,7 @@ def test_a_site_that_boots_before_its_link_returns_follows_the_forced_side(make,
     cluster.power_off("w1")
     force_alone(cluster, "beta")
     cluster.probe("web").wait_owner("beta")
-    assert any("epochs fall" in text for text in cluster.status("beta").json["warnings"])
+    assert any("epochs go backwards" in text for text in cluster.status("beta").json["warnings"])
     assert "alpha, w1: not heard since quorum was forced" in cluster.command("beta", "status")[1]
     cluster.isolate("beta")
     since = boottime()

@@ -120,7 +120,7 @@ def test_status_says_that_a_reinstalled_node_needs_the_voter_that_an_edit_remove
     for name in cluster.nodes:
         cluster.power_on(name)
 
-    wait_status(cluster, "alpha", "the configuration lacks another: add that one again")
+    wait_status(cluster, "alpha", "missing from the configuration: add the missing voter again")
     cluster.unlisted.clear()
     cluster.write_configuration()
     cluster.power_on("w1")

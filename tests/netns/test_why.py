@@ -544,7 +544,8 @@ def test_a_failed_stop_is_named_as_the_cause(make, tmp_path):
     cluster.command("w1", "move", "web", "beta")
     words = "its stop failed on alpha: resource db: stop exited with status 1"
     tell(cluster, "w1", "web", words)
-    assert "web waits for its stop on alpha" in cluster.status("w1").json["problems"]
+    problems = cluster.status("w1").json["problems"]
+    assert "web has no owner until its stop on alpha succeeds" in problems
     stuck.unlink()
     cluster.wait_up("web", "beta")
     tell(cluster, "w1", "web", words)

@@ -94,12 +94,13 @@ enum code spool_open(struct spool **spool, uv_loop_t *loop, struct log *log, con
 	struct spool *made = calloc(1, sizeof *made);
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
-	const struct writer_settings file = {.loop = loop,
-	                                     .log = log,
-	                                     .topic = "notifications",
-	                                     .consequence = "new events wait only in memory",
-	                                     .context = made,
-	                                     .encode = encode};
+	const struct writer_settings file = {
+	    .loop = loop,
+	    .log = log,
+	    .topic = "notifications",
+	    .consequence = "new events are queued only in memory, so a restart loses them",
+	    .context = made,
+	    .encode = encode};
 	enum code code = writer_open(&made->writer, state_dir, "notices", &file, error);
 	if (code == CODE_OK && !read_file(made))
 		code = error_set(error, CODE_SYSTEM, "out of memory");

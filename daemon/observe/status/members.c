@@ -95,8 +95,9 @@ void status_witness_no_vote(cJSON *list, const struct status_sources *from, stru
 	              "of members that have their state; without them it takes `failoverd "
 	              "force-quorum`%s",
 	              setup->members[index].name,
-	              store.is_refused ? ". Its newest file cannot be verified; " VERIFIED_REMEDY
-	                               : "");
+	              store.is_refused
+	                  ? ". The witness's newest file cannot be verified; " VERIFIED_REMEDY
+	                  : "");
 }
 
 /* The witness counts as reachable, but gives no vote for a role whose entry it may have lost. */
@@ -108,9 +109,9 @@ static void warn_of_lost_entries(cJSON *causes, const struct member *member, con
 		if (passive_is_missing(member, r) && !setup->roles[r].forgotten)
 			json_sentence(
 			    causes,
-			    "%s has no vote for %s, because its record was rewritten or is "
-			    "full: it votes after at most a minute with a majority of "
-			    "members; without them it takes `failoverd force-quorum`",
+			    "%s has no vote for %s, because the witness's record of roles was "
+			    "rewritten or is full: it votes after at most a minute with a majority "
+			    "of members; without them it takes `failoverd force-quorum`",
 			    witness, setup->roles[r].name);
 }
 
@@ -438,7 +439,7 @@ void status_member_faults(const struct status_health *health, const struct statu
 			              name);
 		if (view.witness_refuses && witness != NO_MEMBER)
 			json_sentence(health_faults(health),
-			              "%s cannot write to %s, so it cannot get its vote", name,
-			              setup->members[witness].name);
+			              "%s cannot write to %s, so it cannot get that witness's vote",
+			              name, setup->members[witness].name);
 	}
 }

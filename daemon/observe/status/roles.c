@@ -321,7 +321,7 @@ static void explain_role(cJSON *problems, const struct status_sources *from, con
 	else if (status_copies_outage(from, view->setup_role, from->member->now, copies))
 		json_sentence(problems, "%s %s", name, copies);
 	else if (stuck_on(view) != NO_MEMBER && !waits)
-		json_sentence(problems, "%s waits for its stop on %s", name,
+		json_sentence(problems, "%s has no owner until its stop on %s succeeds", name,
 		              from->config->setup.members[stuck_on(view)].name);
 	else if (view->obstacle == OBSTACLE_FENCE_FAILED && view->retrying)
 		json_sentence(problems, "%s %s no owner: %s; retry in %s", name,

@@ -162,8 +162,9 @@ static void describe_state(const struct setup *setup, const struct membership_vi
 		describe_change(setup, view, out);
 	else if (view->hindrance == HINDRANCE_INCOMPLETE && view->awaited == 0 &&
 	         has_unlisted_voter(setup, view->voters))
-		buffer_add(out, "a voter has lost its state, and the configuration lacks another: "
-		                "add that one again, or see `failoverd help force-quorum`");
+		buffer_add(out, "a voter has lost its state, and another voter is missing from the "
+		                "configuration: add the missing voter again, or see `failoverd "
+		                "help force-quorum`");
 	else if (view->hindrance == HINDRANCE_INCOMPLETE)
 		describe_wait(setup, view, hindrances[view->hindrance].text, out);
 	else if (view->hindrance == HINDRANCE_UNSETTLED && view->awaited != 0)
@@ -235,9 +236,10 @@ static void warn_of_force(cJSON *warnings, const struct member *member,
 		if (!setup->members[i].is_passive && !peer_same_voters(member, i) &&
 		    !voters_contain(view->voters, setup->members[i].id))
 			unaware |= member_bit(i);
-	report_members(warnings, setup, unaware,
-	               "may not know of the forced quorum; if all forced voters lose their disks "
-	               "first, epochs fall and the commands since then are lost");
+	report_members(
+	    warnings, setup, unaware,
+	    "may not know of the forced quorum; if all forced voters lose their disks first, the "
+	    "roles' epochs go backwards and operator commands given since the force are lost");
 }
 
 void status_voters(cJSON *to, const struct status_health *health, const struct member *member,
@@ -273,8 +275,8 @@ void status_voters(cJSON *to, const struct status_health *health, const struct m
 		json_sentence(health->warnings, "%s", text.text);
 	buffer_clear(&text);
 	report_members(health->problems, setup, view.apart,
-	               "in another generation of voters; the two merge once packets pass both ways "
-	               "and both can write their state");
+	               "in another generation of the voter set; the two sides merge once packets "
+	               "pass both ways and both can write their state");
 	report_members(health->risks, setup, view.left_behind,
 	               "not heard since quorum was forced; roles may run twice unless started with "
 	               "`run --join`");

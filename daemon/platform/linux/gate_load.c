@@ -327,7 +327,9 @@ static enum code place_maps(struct bpf_object *object, const char *directory, st
 		(void)snprintf(path, sizeof path, "%s/%s", directory, bpf_map__name(map));
 		if (!fits(map, path))
 			return error_set(error, CODE_DAMAGED,
-			                 "%s has a different layout than this version uses", path);
+			                 "the packet gate's BPF map %s has a different layout than "
+			                 "this version of failoverd uses",
+			                 path);
 		if (bpf_map__set_pin_path(map, path) != 0)
 			return error_set(error, CODE_SYSTEM, "%s: %s", path, strerror(errno));
 	}

@@ -233,10 +233,11 @@ enum code readiness_open(struct readiness_socket **readiness, uv_loop_t *loop, c
 	made->heard = heard;
 	made->context = context;
 	if (discarder_poll(made->discarder) >= DISCARD_BUSY)
-		return error_set(error, CODE_SYSTEM,
-		                 "cannot listen at %s: file descriptors that a process sent to "
-		                 "this socket do not close: run `failoverd reload`",
-		                 path);
+		return error_set(
+		    error, CODE_SYSTEM,
+		    "cannot listen at %s: the daemon is stuck closing file descriptors that a "
+		    "process sent to this socket: run `failoverd reload`",
+		    path);
 	if (!open_socket(made, path)) {
 		error_set(error, CODE_SYSTEM, "cannot listen at %s: %s", path, strerror(errno));
 		close_socket(made);

@@ -368,7 +368,7 @@ enum code platform_udp_join(uv_udp_t *udp, const uv_udp_t *first, uint8_t dscp, 
 	if (uv_fileno((const uv_handle_t *)first, &beside) != 0 ||
 	    getsockname(beside, (struct sockaddr *)&at, &length) != 0)
 		return error_set(error, CODE_SYSTEM,
-		                 "a UDP port can be shared only with an open socket");
+		                 "cannot share a UDP port: its first socket is not open");
 	int fd = -1;
 	enum code code = make_socket(at.ss_family, RECEIVE_BYTES_OF_ONE, &fd, error);
 	if (code != CODE_OK)
@@ -403,7 +403,8 @@ enum code platform_udp_sort(const uv_udp_t *first, const struct address *sources
 	uv_os_fd_t fd;
 	struct filter filter;
 	if (uv_fileno((const uv_handle_t *)first, &fd) != 0)
-		return error_set(error, CODE_SYSTEM, "sorting datagrams needs an open socket");
+		return error_set(error, CODE_SYSTEM,
+		                 "cannot sort datagrams by sender: the UDP socket is not open");
 	filter_begin(&filter);
 	for (size_t i = 0; i < count; i++) {
 		int offset = sources[i].family == AF_INET ? SOURCE_OFFSET_V4 : SOURCE_OFFSET_V6;

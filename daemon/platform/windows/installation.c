@@ -228,7 +228,7 @@ static void set_options(struct installation *installation, SC_HANDLE service)
 	    {"restart after a failure", SERVICE_CONFIG_FAILURE_ACTIONS, &actions},
 	    {"restart after an exit code", SERVICE_CONFIG_FAILURE_ACTIONS_FLAG, &always},
 	    {"time to hand over at shutdown", SERVICE_CONFIG_PRESHUTDOWN_INFO, &shutdown},
-	    {"identity of its own", SERVICE_CONFIG_SERVICE_SID_INFO, &identity},
+	    {"a service SID of its own", SERVICE_CONFIG_SERVICE_SID_INFO, &identity},
 	};
 	installation->lacking[0] = '\0';
 	for (size_t i = 0; i < sizeof options / sizeof *options; i++)
@@ -237,7 +237,7 @@ static void set_options(struct installation *installation, SC_HANDLE service)
 	if (!event_log_add_source())
 		lack(installation, "texts in the Event Log");
 	if (!logon_add_accounts())
-		lack(installation, "accounts for its programs");
+		lack(installation, "accounts for the programs that the service runs");
 }
 
 /* Restricts access to the directory, and thereby to all entries that inherit its rights. */

@@ -298,7 +298,7 @@ END_TEST
 START_TEST(what_a_member_does_not_have_is_said)
 {
 	ask(QUERY_CONFIG, PATIENCE_MS);
-	ck_assert_str_eq(ends[0].why, "the member has no such document");
+	ck_assert_str_eq(ends[0].why, "the member does not have the requested information");
 }
 END_TEST
 
