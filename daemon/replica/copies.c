@@ -96,7 +96,8 @@ static enum code add_outgoing(struct copies *copies, struct copy *copy,
 {
 	struct config_resource config = {.stop_timeout = record->stop_timeout};
 	memcpy(config.name, record->resource, sizeof config.name);
-	log_write(copies->context.log, LEVEL_INFO, "resource %s: %s: stopping its copy", copy->name,
+	log_write(copies->context.log, LEVEL_INFO,
+	          "resource %s: %s: stopping this node's copy of the data", copy->name,
 	          copy->driver != NULL ? "its configuration has changed"
 	                               : "it is no longer configured for this node");
 	if (copy->driver == NULL) {

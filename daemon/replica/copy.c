@@ -104,7 +104,7 @@ static void announce(const struct copy *copy)
 		journal(copy, CHANGE_REBUILDING, text);
 	} else if (copy->order.is_requested) {
 		log_write(copy->settings->log, LEVEL_INFO,
-		          "resource %s: %s of its copy, on request", copy->name,
+		          "resource %s: %s of this node's copy, on request", copy->name,
 		          verb_word(copy->verb));
 	} else if (copy->verb != VERB_STATUS) {
 		log_write(copy->settings->log, LEVEL_DEBUG, "resource %s: %s", copy->name,
@@ -243,9 +243,10 @@ static void note_attempt(struct copy *copy, enum copy_verb verb, const struct co
 static void kill_server(const struct copy *copy)
 {
 	if (driver_kill_server(copy->driver))
-		log_write(copy->settings->log, LEVEL_WARNING,
-		          "resource %s: its copy may still be a primary: killing its server",
-		          copy->name);
+		log_write(
+		    copy->settings->log, LEVEL_WARNING,
+		    "resource %s: this node's copy may still be a primary: killing its server",
+		    copy->name);
 }
 
 static void run(struct copy *copy, enum copy_verb verb, const struct copy_order *order)

@@ -453,7 +453,8 @@ static void on_timer(void *context)
 		return;
 	}
 	(void)snprintf(reason, sizeof reason, "%s %s",
-	               driver->stage == STAGE_WAITING ? "waited for an earlier run to die for"
+	               driver->stage == STAGE_WAITING
+	                   ? "an earlier run of the driver has not exited after"
 	               : driver->verb == VERB_REBUILD ? "printed nothing for"
 	                                              : "took longer than",
 	               span_string_rounded(limit_of(driver)).text);

@@ -81,7 +81,8 @@ static enum code open_file(struct copy_secret *secret, const struct copies_setti
 	    .loop = settings->loop,
 	    .log = settings->log,
 	    .topic = "replication secret",
-	    .consequence = "replication continues, and the secret may change at the next start",
+	    .consequence =
+		"replication continues, but the secret may change when the daemon restarts",
 	    .context = secret,
 	    .encode = encode};
 	char name[sizeof "secret." + NAME_BYTES];

@@ -179,7 +179,7 @@ static void report(struct subject *subject)
 	                                       [OUTCOME_STOPPED] = "stopped",
 	                                       [OUTCOME_CLEARED] = "cleared",
 	                                       [OUTCOME_RELEASED] =
-	                                           "left to the release of the role"};
+	                                           "it will be stopped as the role is released"};
 	struct strays *strays = subject->standby->settings.strays;
 	const struct stray_view view = view_of(subject);
 	const enum stray_state state = view.watch->state;

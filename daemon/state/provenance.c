@@ -113,7 +113,7 @@ const char *provenance_mismatch(const struct provenance *noted, const struct pro
 	if (is_another_file(noted->state_file, present->state_file))
 		return "it is a copy of the file that the daemon wrote";
 	if (present->serial > noted->serial)
-		return "the daemon has written a newer state to this directory";
+		return "it is older than the last state that the daemon wrote here";
 	if (is_another_file(noted->serial_file, present->serial_file))
 		return "the serial file beside the state file is a copy";
 	if (differs(noted->machine.vm_generation, present->machine.vm_generation))

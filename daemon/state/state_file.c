@@ -130,9 +130,10 @@ static enum code open_body(const uint8_t *bytes, size_t length, struct state_own
 	if (sodium_memcmp(sum, bytes + length - sizeof sum, sizeof sum) != 0)
 		return damaged(error, "the file's checksum does not match");
 	if (*version < STATE_FILE_OLDEST_VERSION || *version > STATE_FILE_VERSION)
-		return error_set(error, CODE_UNSUPPORTED,
-		                 "written by another failoverd (version %u, this one knows %u)",
-		                 (unsigned)*version, (unsigned)STATE_FILE_VERSION);
+		return error_set(
+		    error, CODE_UNSUPPORTED,
+		    "written by another failoverd version (file format %u; this version writes %u)",
+		    (unsigned)*version, (unsigned)STATE_FILE_VERSION);
 	if (body_length != length - STATE_FILE_HEAD_BYTES - STATE_FILE_SUM_BYTES)
 		return damaged(error, "the file's length does not match");
 	*body = (struct reader){head.bytes, (size_t)body_length, false};

@@ -47,7 +47,7 @@ enum code suspension_open(struct suspension *suspension, uv_loop_t *loop, struct
 	    .loop = loop,
 	    .log = log,
 	    .topic = "maintenance",
-	    .consequence = "this member may forget the command when it reboots",
+	    .consequence = "this member may forget the maintenance command when it reboots",
 	    .context = suspension,
 	    .encode = encode};
 

@@ -349,9 +349,9 @@ static enum exit_code run_bundle(const struct options *options)
 	             : transport.count > 0 ? "some members"
 	                                   : "this host");
 	if (!has_all)
-		(void)printf("`failoverd replay --audit` needs those of all members, which keep "
-		             "them for hours "
-		             "or days:\n    failoverd bundle FILE -- ssh root@%%m\n");
+		(void)printf("`failoverd replay --audit` needs the recordings of all members, "
+		             "which are kept only for hours or days:\n"
+		             "    failoverd bundle FILE -- ssh root@%%m\n");
 	return EXIT_DONE;
 }
 

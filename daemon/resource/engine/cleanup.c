@@ -50,7 +50,8 @@ static enum code unknown_open(struct resource *resource, struct error *error)
 {
 	(void)error;
 	resource->may_run = resource->is_stop_final = true;
-	(void)snprintf(resource->detail, DETAIL_BYTES, "stop it by hand, then clear its role");
+	(void)snprintf(resource->detail, DETAIL_BYTES,
+	               "stop it by hand, then run `failoverd clear` for its role");
 	return CODE_OK;
 }
 

@@ -353,8 +353,8 @@ static void on_limit(void *context)
 		answer_start(hook, "the previous run of the hook was killed but has not exited");
 	else if (hook->is_awaited && !task_is_gone(hook->task))
 		log_write(hook->options.context->log, LEVEL_ERROR,
-		          "%s: hook %s was killed but has not exited: the release waits for it; is "
-		          "a disk hung?",
+		          "%s: hook %s was killed but has not exited: the role is not released "
+		          "until it does; is a disk hung?",
 		          hook->resource.role, hook_parts[hook->event].what);
 }
 

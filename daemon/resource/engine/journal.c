@@ -376,7 +376,7 @@ static void log_maintenance_over(struct runner *runner, const struct reconcile_a
 	log_write(runner->context.log, LEVEL_INFO, "%s %s: %s", is_role ? "role" : "resource",
 	          is_role ? role_name(runner, action->role) : name_at(runner, action->instance),
 	          phase == LOCAL_DOWN || phase == LOCAL_FINISHING
-	              ? "maintenance ends, because it leaves this node"
+	              ? "maintenance ends, because the role leaves this node"
 	              : "the maintenance is over");
 }
 

@@ -328,9 +328,9 @@ static enum code adopt_orphan(struct runner *runner, const struct record_entry *
 	    [FATE_DROPPED] = "it was removed from its role",
 	    [FATE_CHANGED] = "its configuration has changed",
 	    [FATE_STALE] = "it is left over from an earlier ownership of its role",
-	    [FATE_STOPPING] = "its stop was under way",
+	    [FATE_STOPPING] = "the previous daemon had begun to stop it",
 	    [FATE_INTERRUPTED] = "the result of its start is unknown",
-	    [FATE_DEPENDENT] = "it needs a resource that stops or starts",
+	    [FATE_DEPENDENT] = "it depends on a resource that is being stopped or started",
 	};
 	struct orphan *orphan = calloc(1, sizeof *orphan);
 	if (orphan == NULL)

@@ -178,7 +178,8 @@ static void replicated_start(struct resource *resource)
 	}
 	primary->began_at = platform_now();
 	enter(primary, PRIMARY_AWAITED, GOAL_PROMOTE);
-	(void)snprintf(resource->says, DETAIL_BYTES, "its copy is not ready to be promoted");
+	(void)snprintf(resource->says, DETAIL_BYTES,
+	               "this node's copy is not ready to be promoted");
 }
 
 /* Returns whether the copy may be a primary that must be demoted, even if it was promoted by hand.

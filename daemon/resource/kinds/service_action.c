@@ -601,7 +601,7 @@ static void report_warning(const struct service_view *view, bool *was_warned)
 		(void)printf("%s would keep running if guard and worker both ended: %s\n",
 		             view->name, view->warning);
 	else if (!is_warned && *was_warned && view->state == SERVICE_UP)
-		(void)printf("%s is now stopped if guard and worker both end", view->name);
+		(void)printf("%s will now be stopped if guard and worker both end\n", view->name);
 	*was_warned = is_warned;
 	(void)fflush(stdout);
 }

@@ -236,7 +236,7 @@ bool vip_waits(struct vip *vip)
 		if (vip->is_waiting && !vip->interface_state.has_own)
 			log_write(context->log, LEVEL_WARNING,
 			          "resource %s: interface %s has had no address of its own for %d "
-			          "s; %s no longer waits",
+			          "s; adding %s anyway",
 			          vip->resource->config->name, vip->address.interface,
 			          INTERFACE_WAIT_S, vip->text);
 		vip->is_waiting = false;

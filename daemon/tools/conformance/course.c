@@ -101,10 +101,11 @@ static enum code accept_status(struct course *course, uint8_t on,
 	if (runs && status->position < course->highest_durable[on])
 		return error_set(error, CODE_INVALID,
 		                 "position=%" PRIu64 " is below the earlier durable=%" PRIu64
-		                 ", so the copy would be taken for a backup",
+		                 ", so failoverd would mistake the copy for a restored backup",
 		                 status->position, course->highest_durable[on]);
 	if (runs && course->has_run && status->is_async != course->is_async)
-		return error_set(error, CODE_INVALID, "the copy's replication mode has changed");
+		return error_set(error, CODE_INVALID,
+		                 "`mode` differs from an earlier status; it must not change");
 	if (status->durable > course->highest_durable[on])
 		course->highest_durable[on] = status->durable;
 	course->has_run |= runs;

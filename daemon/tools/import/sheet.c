@@ -189,7 +189,7 @@ void sheet_cluster(struct sheet *sheet, const char *name)
 {
 	sheet_section(sheet, "cluster", "");
 	sheet_key(sheet, "name", "%s", name);
-	sheet_key(sheet, "digest_key", "%s ; random, and as private as the commands here",
+	sheet_key(sheet, "digest_key", "%s ; random; as secret as the commands in this file",
 	          sheet->digest_key[0] != '\0' ? sheet->digest_key : "<32 hexadecimal digits>");
 }
 

@@ -376,7 +376,7 @@ void route_write(struct keepalived *import, const struct keepalived_role *role,
 		write_by_host(import, role, part->action.name, values,
 		              (role->hosts & ~part->hosts) == 0 ? part->action.script : "none");
 		sheet_key(&import->sheet, "critical",
-		          "no ; the role stays while this cannot be added");
+		          "no ; the role stays up even if this cannot be added");
 		return;
 	}
 	sheet_key(&import->sheet, "type", "script");

@@ -408,5 +408,5 @@ void check_write(struct keepalived *import, const struct keepalived_role *role,
 	                                : action->fall);
 	if (action->weight != 0)
 		sheet_key(sheet, "probe_weight", "%d ; weight %d%s", abs(action->weight),
-		          action->weight, is_idle ? ", which never moved it" : "");
+		          action->weight, is_idle ? ", which never moved the addresses" : "");
 }

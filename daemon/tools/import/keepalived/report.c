@@ -32,7 +32,7 @@ static const char EVENTS[] = "See `failoverd history`, and 'notify' in failoverd
 static const char HOOK[] =
     "Run this script from a systemd unit that failoverd.service is ordered after";
 static const char SILENCE[] =
-    "A lost host is noticed by its heartbeats: see TIMING in failoverd.ini(5)";
+    "failoverd detects a lost host by its missing heartbeats: see TIMING in failoverd.ini(5)";
 static const char LISTS[] =
     "Not read: write out the lines that this generates, and import the file again";
 static const char STATIC[] = "Not part of a role: add it to the network configuration of each host";
@@ -86,7 +86,8 @@ static const struct advice keywords[] = {
     {"dont_track_primary", "A node cannot have an address whose interface has no carrier, unless "
                            "the resource has 'critical = no'"},
     {"interface_up_down_delays", "failoverd reacts to a loss of carrier at once, without a delay"},
-    {"track_src_ip", "A node that loses its address is noticed by its heartbeats"},
+    {"track_src_ip",
+     "failoverd detects a node that loses its own address by its missing heartbeats"},
     {"smtp_*", MAIL},
     {"notification_email*", MAIL},
     {"no_email_faults", MAIL},

@@ -29,8 +29,7 @@ static const char UNSURE[] =
 static const char OTHER_ORDER[] =
     "The instances of this group prefer different hosts. The role follows the first instance";
 static const char MIXED[] = "The hosts differ in whether or when they preempt. Here failback is "
-			    "the same for all nodes, and "
-			    "follows the best one";
+                            "the same for all nodes, and is taken from the most preferred host";
 static const char ALONE[] =
     "No other file has an instance with this virtual_router_id and this name or first address, so "
     "the role has one node";
@@ -151,8 +150,9 @@ static void write_failback(struct keepalived *import, const struct keepalived_ro
 		return;
 	sheet_key(&import->sheet, "failback", "%s ; %s",
 	          span_string(span_ms((int64_t)(delay * 1000))).text,
-	          delay > 0 ? "preempt_delay"
-	                    : "it preempted; without this line it stays where it is");
+	          delay > 0
+	              ? "preempt_delay"
+	              : "keepalived preempted; without this line the role does not move back");
 }
 
 /* --- weights */

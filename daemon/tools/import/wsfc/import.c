@@ -38,7 +38,7 @@ static void write_lost(struct import *import)
 		             import->wsfc->lost);
 	if (import->wsfc->rest_line > 0)
 		sheet_remark(&import->sheet,
-		             "Not used: the text behind the export, from line %u on.",
+		             "Not used: the text after the end of the export, from line %u on.",
 		             import->wsfc->rest_line);
 }
 
