@@ -372,9 +372,9 @@ const struct subcommand command_replay = {
                 &option_state_dir},
     .run = run_replay,
     .summary = "show again what members decided, from their recordings",
-    .details = "Feeds the recorded events to the rules of this program; without operands, those of "
-	       "this host. Ends at the first broken promise. Exit code 1: there was one, or the "
-	       "rules now decide differently.\n--audit, given the recordings of all members, "
-	       "checks that no role had two "
-	       "owners, that epochs grew, and that no acknowledged command was lost.",
+    .details =
+	"Replays the recordings, by default this host's, through this version's rules, and stops "
+        "at the first violated guarantee. Exit code 1: a violation, or different decisions.\n"
+	"--audit, given the recordings of all members, checks that no role had two owners, that "
+        "epochs grew, and that no acknowledged command was lost.",
 };

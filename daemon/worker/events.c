@@ -258,11 +258,11 @@ static void store_in_trouble(void *context, const struct error *error)
 
 	if (error != NULL)
 		log_write(daemon->log, LEVEL_ERROR,
-		          "state: %s; retrying every second; until then this member grants no "
+		          "state file: %s; retrying every second; until then this member grants no "
 		          "votes and acquires no roles that have to be stored first",
 		          error->text);
 	else
-		log_write(daemon->log, LEVEL_INFO, "state: writable again");
+		log_write(daemon->log, LEVEL_INFO, "state file: writable again");
 	events_writes(daemon);
 }
 

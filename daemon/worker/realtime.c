@@ -83,7 +83,8 @@ static void hold_latency(struct realtime *realtime)
 	realtime->slow.code = latency_hold(&realtime->latency, realtime->loop, &realtime->slow);
 	if (realtime->slow.code != CODE_OK && before == CODE_OK)
 		log_write(realtime->log, LEVEL_INFO,
-		          "the short lease needs low wake-up latency: %s", realtime->slow.text);
+		          "cannot get the low wake-up latency that the short lease needs: %s",
+		          realtime->slow.text);
 }
 
 void realtime_update(struct realtime *realtime, const struct leases *leases)

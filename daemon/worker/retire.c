@@ -88,7 +88,8 @@ static enum code load_with_role(struct work *work, const struct config *config, 
 	const uint8_t r = setup_role_of(before, role);
 	return r < before->role_count && setup_role_lists(&before->roles[r], self)
 	           ? CODE_OK
-	           : error_set(error, CODE_NOT_FOUND, "the role was not in any configuration");
+	           : error_set(error, CODE_NOT_FOUND,
+	                       "no saved configuration has the role for this node");
 }
 
 /* Adds the retired role to `config`, and leaves the configuration text that defines the role in
@@ -243,7 +244,9 @@ static enum code retire_save(const struct config *config, const struct retire_se
 	if (code == CODE_OK && !compare_with_copy(config, settings, work))
 		code = run_file_replace(settings->run_dir, NAME, work->text, work->length, error);
 	free(work);
-	return code == CODE_OK ? code : error_wrap(error, "the configuration of this daemon");
+	return code == CODE_OK
+	           ? code
+	           : error_wrap(error, "cannot save a copy of the running configuration");
 }
 
 static bool is_here(const struct retire *retire, uint8_t role)

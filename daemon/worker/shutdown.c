@@ -284,7 +284,8 @@ void shutdown_done(struct shutdown *leave)
 	if (leave->stage == LEAVE_ASKED && wait_for_strays(leave)) {
 		leave->stage = LEAVE_STRAYS;
 		log_write(leave->settings.log, LEVEL_INFO,
-		          "shutting down: stopping strays first (signal again to exit)");
+		          "shutting down: first stopping resources that run here without their "
+		          "role (signal again to exit)");
 	} else if (wait_for_copies(leave) ||
 	           (leave->stage == LEAVE_ASKED &&
 	            (wait_for_everywhere(leave) || wait_for_states(leave)))) {

@@ -182,7 +182,7 @@ static enum code clean_up(struct daemon *daemon, const struct kept *kept, struct
 
 	for (unsigned pass = 1; clean_once(daemon, kept, error) != CODE_OK; pass++) {
 		if (pass == PASSES)
-			return error_wrap(error, "releasing what an earlier daemon left running");
+			return error_wrap(error, "cannot stop what an earlier daemon left running");
 		find_remains(daemon, kept);
 		retire_load(&daemon->retire, kept);
 	}

@@ -319,7 +319,7 @@ static const struct {
     [FAULT_EMPTY] = {"empty", "it is empty"},
     [FAULT_FOREIGN] = {"foreign", "it has other data"},
     [FAULT_ROLLED_BACK] = {"rolled-back", "it has less data than before, as after a restore"},
-    [FAULT_WRITABLE] = {"writable", "it accepts writes, but its node lacks the role"},
+    [FAULT_WRITABLE] = {"writable", "it accepts writes, but its node does not own the role"},
     [FAULT_DIVERGED] = {"diverged", "it has diverged from the primary"},
     [FAULT_STOPPED] = {"stopped", "it is not running"},
     [FAULT_STARTING] = {"starting", "it is starting"},

@@ -57,7 +57,7 @@ static const char *release_text(uint8_t reason)
 	    [RELEASE_NETWORK] = network,
 	    [RELEASE_RETIRED] = "the configuration no longer lets this node own it",
 	    [RELEASE_CONSTRAINT] = "another role does not allow it here",
-	    [RELEASE_PENALTY] = "another node has a lower penalty",
+	    [RELEASE_PENALTY] = "another node has a lower penalty for failing probes",
 	};
 	return reason < RELEASE_REASONS ? texts[reason] : "?";
 }
@@ -179,7 +179,7 @@ static void write_stale(const struct words *w, char *out, size_t size)
 	    [STALE_LEAVING] = "the node is shutting down",
 	    [STALE_DAMAGED] = "it is broken, or no longer has the same data",
 	    [STALE_DIVERGED] = "it cannot follow the primary",
-	    [STALE_UNAWAITED] = "the primary turned out not to wait for it",
+	    [STALE_UNAWAITED] = "the primary does not wait for it to confirm writes",
 	    [STALE_DISCONNECTED] = "it is not connected to the primary",
 	    [STALE_LAGGING] = "it lags by more than max_lag",
 	    [STALE_SURPLUS] = "enough other copies are in sync",
@@ -233,7 +233,7 @@ static void write_generation(const struct words *w, char *out, size_t size)
 		who = "a member that this file does not name";
 	if (decision->detail != CHANGE_ADD && decision->detail != CHANGE_REMOVE) {
 		who = "";
-		what = "caught up with the others";
+		what = "this member adopted the others' newer voter set";
 	}
 	snprintf(out, size, "generation %" PRIu64 ": %s%s; a majority is %" PRIu32 " of %" PRIu32,
 	         decision->epoch, who, what, decision->count / 2 + 1, decision->count);
@@ -467,7 +467,7 @@ static const struct sentence {
 	"no quorum: only {count} of {total} voters are reachable; no role can be acquired here"},
     [DECISION_SEEKING] = {"seeking", LEVEL_INFO, .write = write_seeking},
     [DECISION_WITHDRAWN] = {"withdrawn", LEVEL_INFO, .text =
-	"{role}: withdrawn from epoch {epoch}: {count} of {total} votes are not a majority"},
+	"{role}: candidacy withdrawn at epoch {epoch}: {count} of {total} votes, not a majority"},
     [DECISION_TAKEN] = {"acquired", LEVEL_WARNING, .text =
 	"{role}: acquired at epoch {epoch}: {count} of {total} votes, lease {span}"},
     [DECISION_UP] = {"up", LEVEL_WARNING, .text =
@@ -498,12 +498,12 @@ static const struct sentence {
     [DECISION_FIT] = {"fit", LEVEL_INFO, .text = "{role}: this node can own it"},
     [DECISION_PENALTY] = {"penalty", LEVEL_WARNING, .write = write_penalty},
     [DECISION_PENALTY_GONE] = {"penalty-gone", LEVEL_INFO, .text =
-	"{role}: no penalty on this node any more"},
+	"{role}: no penalty for failing probes on this node any more"},
     [DECISION_IN_SYNC] = {"copy-in-sync", LEVEL_WARNING, .text =
 	"{role}: the copy on {peer} is in sync; {count} of {total} are"},
     [DECISION_STALE] = {"copy-stale", LEVEL_WARNING, .write = write_stale},
     [DECISION_SEEDED] = {"seeded", LEVEL_WARNING, .text =
-	"{role}: the data on this node is the first copy, requested on {peer}"},
+	"{role}: seeded from the data on this node, requested on {peer}"},
     [DECISION_DATA_LOSS] = {"data-loss-accepted", LEVEL_ERROR, .text =
 	"{role}: continues from the copy on this node, requested on {peer}: writes that only "
 	"other copies have are lost; those copies are kept aside"},

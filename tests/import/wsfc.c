@@ -317,7 +317,7 @@ START_TEST(what_is_not_used_is_named_but_no_secret_is_shown)
 	static const char other[] = "{\"Other\": {\"Pin\": 471147},";
 	ck_assert(says("staying", list, "[", pin, "Pin ="));
 	ck_assert(!says("staying", list, "[", pin, "471147"));
-	ck_assert(says("staying", "", "{", other, "Left of Other: Pin = ... (1)."));
+	ck_assert(says("staying", "", "{", other, "Not imported from Other: Pin = ... (1)."));
 	ck_assert(says("staying", "", "{", "{\"Get-ClusterNode\": []}\n{", "from line 2 on"));
 }
 END_TEST

@@ -281,7 +281,7 @@ def test_a_witness_of_many_clusters_votes_across_nat(make, calm):
     with calm(cluster, seconds=cluster.promise):
         since = boottime()
         file.write_text(cluster.configuration.replace("[cluster]", "[cluster]\nclock_warn = 9s"))
-        program.wait_line("as lab.ini says", after=since)
+        program.wait_line("as configured in lab.ini", after=since)
 
 
 # init, invite and join

@@ -203,7 +203,7 @@ def test_a_shutdown_gives_each_stray_one_stop_and_names_what_remains(make, tmp_p
     daemon = cluster.members["beta"].daemon
     daemon.is_expected_to_end = daemon.program.is_expected_to_end = True
     os.kill(daemon.guard, signal.SIGTERM)
-    cluster.wait_log("beta", "stopping strays first")
+    cluster.wait_log("beta", "first stopping resources that run here without their role")
     hold.unlink()
     assert daemon.program.wait_end(60) == 0
     assert [flag.name for flag in tmp_path.glob("*-on-beta")] == ["db-on-beta"]

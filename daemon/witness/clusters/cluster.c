@@ -335,11 +335,11 @@ static void store_in_trouble(void *context, const struct error *error)
 		     (struct event){.kind = EVENT_WRITES, .as.writes.disk_fails = error != NULL});
 	if (error != NULL)
 		log_write(cluster->context->log, LEVEL_ERROR,
-		          "%s: state: %s; retrying every second; until then this member grants no "
-		          "votes that have to be stored first",
+		          "%s: state file: %s; retrying every second; until then this member "
+		          "grants no votes that have to be stored first",
 		          cluster->name, error->text);
 	else
-		log_write(cluster->context->log, LEVEL_INFO, "%s: state: writable again",
+		log_write(cluster->context->log, LEVEL_INFO, "%s: state file: writable again",
 		          cluster->name);
 }
 

@@ -172,8 +172,8 @@ static void changed(void *context, struct file *file)
 		return;
 	}
 	file->refusal[0] = '\0';
-	log_write(witness->log, LEVEL_INFO, "%s: witness %s, as %s says", config->cluster,
-	          config->setup.members[config->setup.self].name, file->name);
+	log_write(witness->log, LEVEL_INFO, "%s: witness %s runs on this host, as configured in %s",
+	          config->cluster, config->setup.members[config->setup.self].name, file->name);
 }
 
 static void gone(void *context, struct file *file)

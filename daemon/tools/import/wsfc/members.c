@@ -189,8 +189,8 @@ static void write_nodes(struct import *import, const struct networks *networks)
 			sheet_key(sheet, "votes", "0 ; NodeWeight");
 		if (is_paused(node))
 			sheet_remark(sheet,
-			             "Node \"%.100s\": it was paused, and takes roles here until "
-			             "`failoverd drain %s`.",
+			             "Node \"%.100s\": it was paused in the Windows cluster, but "
+			             "may own roles here until you run `failoverd drain %s`.",
 			             node->source->name, node->name);
 	}
 }

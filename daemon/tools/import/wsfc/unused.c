@@ -181,7 +181,7 @@ static void write_entries(struct sheet *sheet, const struct entry *at, const str
 				            at->text, at->line);
 			else if (at[-1].line != at->line)
 				text_append(text, sizeof text, ", %d", at->line);
-		sheet_remark(sheet, "Left of %s: %s).", first->section, text);
+		sheet_remark(sheet, "Not imported from %s: %s).", first->section, text);
 	}
 }
 
