@@ -21,7 +21,7 @@
 #include "proto/base/limits.h"
 
 static const struct cli_option all_option = {.name = "--all",
-                                             .help = "all members or roles, not only one"};
+                                             .help = "every member; for why, every role"};
 static const struct cli_option file_only_option = {
     .name = "--file-only", .help = "check only the configuration; works on any machine"};
 static const struct cli_option html_option = {.name = "--html",

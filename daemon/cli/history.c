@@ -18,7 +18,7 @@
 #include "daemon/observe/journal/reader.h"
 
 static const struct cli_option all_option = {.name = "--all",
-                                             .help = "merge the journals of all members"};
+                                             .help = "every member; for why, every role"};
 static const struct cli_option verbose_option = {.name = "--verbose",
                                                  .help = "with --all: every line, including votes"};
 static const struct cli_option since_option = {

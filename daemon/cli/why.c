@@ -20,7 +20,7 @@
 static const struct cli_option at_option = {
     .name = "--at", .value = "TIME", .help = "the last outage before this time: 10m, 03:12"};
 static const struct cli_option all_option = {.name = "--all",
-                                             .help = "list the outages of all roles"};
+                                             .help = "every member; for why, every role"};
 static const struct cli_option since_option = {
     .name = "--since", .value = "TIME", .help = "only what happened since then: 10m, 03:12"};
 
