@@ -10,6 +10,7 @@ enum {
 };
 
 /*
+ * Brief reports need every member that may count our pages to have our list of roles.
  * A member that finds no roles on a fresh page must not conclude that this member knows nothing of
  * them, and so treat used epochs as free (epochs.c). A page is fresh only for a member that it
  * echoes, until a lease after that member sent the echoed page. So every member counts that was

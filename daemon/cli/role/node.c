@@ -49,7 +49,7 @@ static enum code name_file(char path[FILE_PATH_BYTES], const char *config, const
 	if (snprintf(path, FILE_PATH_BYTES, "%s.undo-%016" PRIx64, config, name_id(found.unit)) >=
 	    FILE_PATH_BYTES)
 		return error_set(error, CODE_TOO_LARGE,
-		                 "the path of the configuration is too long");
+		                 "cannot save the settings: the configuration's path is too long");
 	return CODE_OK;
 }
 

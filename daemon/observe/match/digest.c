@@ -362,7 +362,7 @@ static void take_certificate(const char *line, struct match_content *content)
 		return;
 	*content = (struct match_content){.state = MATCH_UNREADABLE,
 	                                  .ends_ms = INT64_MAX,
-	                                  .problem = "the certificate reader gave no answer"};
+	                                  .problem = "this host's certificate could not be read"};
 }
 
 static void on_ended(void *context, const struct program_end *end)

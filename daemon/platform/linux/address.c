@@ -622,8 +622,8 @@ enum code network_find(struct network *network, const struct address *address,
 	struct search search = {.address = address};
 	int reason = look_up(network, &search);
 	if (reason != 0)
-		return error_set(error, CODE_SYSTEM, "cannot look for %s: %s", text,
-		                 strerror(reason));
+		return error_set(error, CODE_SYSTEM, "cannot check whether this host has %s: %s",
+		                 text, strerror(reason));
 	if (search.count == 0 || if_indextoname(search.found[0].index, name) == NULL)
 		return error_set(error, CODE_NOT_FOUND, "%s is not on this host", text);
 	snprintf(place->interface, sizeof place->interface, "%s", name);
