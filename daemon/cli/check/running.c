@@ -387,9 +387,10 @@ static void check_store(struct check *check, uint8_t witness)
 	struct store_message newest;
 	struct error text;
 
-	/* Each run would send a wrong password again, and so lock the account. The daemon reports
-	 * the health of the witness anyway. */
-	if (check->is_periodic && config->members[witness].store.login[0] != '\0')
+	/* Each run would send a wrong password to the file server again, and so lock the account.
+	 * The daemon reports the health of the witness anyway. S3 and etcd lock no accounts. */
+	if (check->is_periodic && config->members[witness].type == WITNESS_DIRECTORY &&
+	    config->members[witness].store.login[0] != '\0')
 		return;
 	(void)snprintf(what, sizeof what, "witness %s", config->setup.members[witness].name);
 	const enum code code = try_store(config, witness, races, &took, &newest, &text);
