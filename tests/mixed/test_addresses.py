@@ -144,7 +144,7 @@ class TestWithLifetimes:
         assert (kernel["gate"], kernel["lifetime"]) == ("none", True)
 
     def test_a_console_finds_that_the_daemon_may_change_addresses(self, cluster):
-        assert re.search(r"^ok +addresses: can be added", cluster.check(), re.M)
+        assert re.search(r"^ok +addresses: virtual addresses can be added", cluster.check(), re.M)
 
     def test_a_move_is_announced_to_the_gateway_and_to_neighbours(self, cluster):
         prober = cluster.bring("beta").probe("web")

@@ -33,6 +33,8 @@ TESTED = {
 TESTED |= {agent for _, agent, *_ in SERVICES}
 #: Always refused: with it in the file, `check` does not go on to the host.
 REFUSED = "ocf:linbit:drbd"
+#: The parameters without which failoverd refuses an agent.
+REQUIRED = {"ocf:heartbeat:tomcat": "param.catalina_pid = /run/tomcat.pid\n"}
 
 
 def installed():
@@ -72,9 +74,9 @@ def configuration(directory, agents):
         numbers = range(first, min(first + IN_A_ROLE, len(agents)))
         text += f"[role r{first}]\nnodes = alpha, beta\nresources = "
         text += ", ".join(f"a{number}" for number in numbers) + "\n"
-        text += "".join(
-            f"[resource a{number}]\ntype = ocf\nagent = {agents[number]}\n" for number in numbers
-        )
+        for number in numbers:
+            text += f"[resource a{number}]\ntype = ocf\nagent = {agents[number]}\n"
+            text += REQUIRED.get(agents[number], "")
     return text
 
 

@@ -64,9 +64,9 @@ def start_disk_image(make, tmp_path, firmware, firmware_of_clone):
     give_firmware(cluster, firmware)
     give_firmware(clone, firmware_of_clone)
     cluster.boot()
-    copy_files(cluster, clone, "alpha", "disk")
+    copy_files(cluster, clone, "alpha", "state.disk")
     directory = clone.members["alpha"].directory
-    clone.inside("alpha", ["mount", "-o", "loop", directory / "disk", directory / "state"])
+    clone.inside("alpha", ["mount", "-o", "loop", directory / "state.disk", directory / "state"])
     clone.start("alpha")
     return cluster, clone
 

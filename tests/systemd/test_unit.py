@@ -146,6 +146,6 @@ def test_only_nodes_of_a_role_tell_of_its_packet_gate(web):
 
 def test_check_names_the_rights_of_the_running_daemon(web):
     _, out, _ = web.command("alpha", "check")
-    assert "ok       addresses: can be added" in out
+    assert "ok       addresses: virtual addresses can be added" in out
     assert "ok       users:" in out
     assert "ok       real-time:" in out
