@@ -172,6 +172,7 @@ def test_a_reload_and_a_killed_worker_reset_nobody(make):
     assert connections(host_of(cluster, "alpha"), VIP) == 1
 
 
+@pytest.mark.alone
 def test_a_worker_that_dies_during_the_reset_leaves_no_address_that_is_deaf(make):
     cluster = boot(make, timing="lan")
     alpha, daemon = host_of(cluster, "alpha"), cluster.members["alpha"].daemon
