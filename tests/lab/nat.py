@@ -23,6 +23,11 @@ table ip filter {
     chain through { type filter hook forward priority 0; iifname "wan0" ct state new drop; }
 }
 """
+#: A datagram that reached the router itself would get a conntrack entry, which occupies its port.
+DROP_UNSOLICITED = """table ip filter {
+    chain in { type filter hook input priority 0; iifname "wan0" ct state new drop; }
+}
+"""
 TEST_NETWORK = f"""table ip nat {{
     chain out {{ type nat hook postrouting priority 100; ip daddr {PUBLIC} snat to 10.99.0.2; }}
 }}
@@ -54,6 +59,8 @@ class NatCluster(Cluster):
         self.router.ip(f"link set wan1 netns {witness.pid}", "link set wan0 up")
         self._connect(SITE)
         self.router.plumb(["nft", "-f", "-"], MASQUERADE % ("" if keeps_ports else "random"))
+        if keeps_ports:
+            self.router.plumb(["nft", "-f", "-"], DROP_UNSOLICITED)
         for name in self.nodes:
             self.members[name].host.ip(f"route add default via {gateway}")
         self.switch.unplug("w1")
@@ -76,6 +83,28 @@ class NatCluster(Cluster):
         """The router forgets its mappings, as it does when they expire, and gets this address."""
         self.router.ip("addr flush dev wan0")
         self._connect(address)
+
+    def give_port_to(self, name):
+        """With `keeps_ports`: the router forgets its mappings, and this node is the first to send.
+        The kernel deletes the mappings from a work queue, so all nodes are blocked until then."""
+
+        def mappings():
+            table = self.router.plumb(["cat", "/proc/net/nf_conntrack"])
+            return [line for line in table.splitlines() if f"dst={SITE} " in line]
+
+        self.block(*self.nodes)
+        self.reconnect()
+        self.wait_for(lambda: not mappings(), "the router has forgotten its mappings")
+        self.block(*(other for other in self.nodes if other != name))
+        self.wait_for(mappings, f"{name} has a mapping")
+        self.block()
+
+    def drain_line(self):
+        """Returns when everything that the witness has sent so far has arrived. The line keeps the
+        order of packets, so the witness's refusal of a TCP connection arrives last."""
+        connect = f"socket.socket().connect_ex(('{PUBLIC}', 9))"
+        script = f"import errno, socket; assert {connect} == errno.ECONNREFUSED"
+        self.router.plumb([sys.executable, "-IS", "-c", script])
 
     def switch_attacker(self):
         """Switches the attacker of long_line.py on or off."""

@@ -131,10 +131,11 @@ def test_a_node_that_inherits_a_mapping_gets_no_datagrams_for_the_other(make):
     cluster.wait_for(lambda: endpoint_of(cluster, "alpha") == inherited, "alpha has its own port")
     cluster.pass_time(cluster.promise)
     cluster.power_off("alpha")
-    cluster.reconnect()
+    cluster.give_port_to("beta")
     cluster.wait_for(lambda: endpoint_of(cluster, "beta") == inherited, "beta has that port")
     cluster.wait_for(lambda: not endpoint_of(cluster, "alpha"), "w1 has forgotten where alpha was")
     cluster.probe("web").wait_owner("beta")
+    cluster.drain_line()
     refused = cluster.status("beta").refused("wrong-cluster")
     cluster.pass_time(cluster.lease)
     assert cluster.status("beta").refused("wrong-cluster") == refused
