@@ -275,8 +275,13 @@ static enum stale_reason judge_replica(const struct member *m, uint8_t r, uint8_
 {
 	const struct copy_status *status = &m->roles[r].replication.status;
 	const struct progress *progress = progress_of(m, r, p);
-	if (report->copy.state == COPY_DIVERGED || report->copy.state == COPY_PRIMARY)
+	if (report->copy.state == COPY_PRIMARY)
 		return STALE_DIVERGED;
+	/* A replica also diverges when the primary is restored from a backup, and then has the only
+	 * current copy. So the primary's own status must be newer than the replica's report. */
+	if (report->copy.state == COPY_DIVERGED)
+		return instant_before(status->asked_at, progress->diverged_at) ? STALE_NOT
+		                                                               : STALE_DIVERGED;
 	if (!status->is_async && !set_has(status->waits_for, p))
 		return STALE_UNAWAITED;
 	if (!status->is_async && !set_has(status->connected, p) &&
@@ -323,6 +328,14 @@ static enum stale_reason judge(struct step *step, uint8_t r, uint8_t p)
 	return m->roles[r].replication.lead.tracks ? judge_replica(m, r, p, report) : STALE_NOT;
 }
 
+static void note_divergence(struct step *step, uint8_t r, uint8_t p, struct progress *progress)
+{
+	const struct role_report *report = copy_report_of(step->m, r, p, step->now);
+	progress->diverged_at = report != NULL && report->copy.state == COPY_DIVERGED
+	                            ? instant_earlier(progress->diverged_at, step->now)
+	                            : INSTANT_NEVER;
+}
+
 /* Returns the members that stay in the set. A move adds its target beyond `copies`. */
 static uint16_t keepers(struct step *step, uint8_t r, uint16_t members)
 {
@@ -333,6 +346,7 @@ static uint16_t keepers(struct step *step, uint8_t r, uint16_t members)
 	uint16_t kept = member_bit(m->setup->self);
 	for (uint8_t i = 0; i < node_count(m, r); i++) {
 		const uint8_t p = role->nodes[i];
+		note_divergence(step, r, p, &lead->progress[i]);
 		if (p == m->setup->self || !set_has(members, p))
 			continue;
 		enum stale_reason reason = judge(step, r, p);

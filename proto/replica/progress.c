@@ -29,8 +29,9 @@ static void check(struct progress *progress, const struct copy_status *status, u
 
 void progress_begin(struct progress *progress, const struct copy_status *status, uint8_t member)
 {
-	*progress =
-	    (struct progress){.caught_up_at = status->asked_at, .dropped = progress->dropped};
+	*progress = (struct progress){.caught_up_at = status->asked_at,
+	                              .diverged_at = INSTANT_NEVER,
+	                              .dropped = progress->dropped};
 	mark(progress, status, member);
 }
 

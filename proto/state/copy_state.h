@@ -100,6 +100,8 @@ struct progress {
 	bool has_caught_up; /* the replica has reached a mark */
 	bool has_all;       /* the replica has reached a mark while the primary waited for it */
 	bool was_connected;
+	/* since when the replica reports that it has diverged, or INSTANT_NEVER */
+	struct instant diverged_at;
 	enum stale_reason dropped; /* why the replica last left the in-sync set */
 };
 

@@ -35,6 +35,14 @@ REPLICAS = [
         REPLICA,
     ),
     Mutant(
+        "diverged-replica-dropped-on-old-status",
+        IN_SYNC,
+        "instant_before(status->asked_at, progress->diverged_at)",
+        "false",
+        "a restored primary does not drop a replica that notices the restore first",
+        ("proto/in_sync",),
+    ),
+    Mutant(
         "older-set-elected",
         "proto/wire/heartbeat.c",
         "a->in_sync.version > than->in_sync.version",

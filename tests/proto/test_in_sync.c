@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "proto/policy/election.h"
+#include "proto/replica/copy.h"
 #include "proto/state/peers.h"
 #include "tests/proto/replicated.h"
 #include "tests/suite.h"
@@ -237,6 +238,46 @@ START_TEST(a_rebuild_is_permitted_only_while_every_set_that_may_count_leaves_it_
 }
 END_TEST
 
+/* B reports that it has diverged, after the primary's last status was requested. */
+static struct solo *primary_with_diverged_replica(void)
+{
+	struct solo *s = replicated_primary("AB");
+	struct copy_status status = replicated_status(s);
+	status.durable = POSITION;
+	replicated_hear(s, status);
+	solo_wait(s, 1);
+	replicated_report(s, B)->copy.state = COPY_DIVERGED;
+	replicated_step(s);
+	return s;
+}
+
+START_TEST(a_restored_primary_keeps_a_replica_that_notices_the_restore_first)
+{
+	struct solo *s = primary_with_diverged_replica();
+	struct copy_status status = replicated_status(s);
+	status.position = status.durable = POSITION - 1;
+	status.connected = 0;
+	replicated_hear(s, status);
+	ck_assert(copy_is_unfit(&s->m, CLAIM_ROLE, s->now));
+	ck_assert_uint_eq(replicated_set(s), letters("AB"));
+	free(s);
+}
+END_TEST
+
+START_TEST(a_diverged_replica_is_dropped_after_a_status_that_was_requested_later)
+{
+	struct solo *s = primary_with_diverged_replica();
+	const struct copy_status requested_earlier = replicated_status(s);
+	in_sync_hear(solo_step(s), CLAIM_ROLE, &requested_earlier);
+	replicated_step(s);
+	ck_assert_uint_eq(replicated_set(s), letters("AB"));
+	solo_wait(s, 1);
+	replicated_hear(s, replicated_status(s));
+	ck_assert_uint_eq(replicated_set(s), letters("A"));
+	free(s);
+}
+END_TEST
+
 START_TEST(the_floor_is_what_every_member_has_on_disk)
 {
 	struct solo *s = replicated_primary("AB");
@@ -371,6 +412,8 @@ int main(void)
 	    a_replica_is_added_when_it_has_caught_up_since_it_is_awaited,
 	    what_was_seen_before_a_replica_was_chosen_does_not_count,
 	    a_rebuild_is_permitted_only_while_every_set_that_may_count_leaves_it_out,
+	    a_restored_primary_keeps_a_replica_that_notices_the_restore_first,
+	    a_diverged_replica_is_dropped_after_a_status_that_was_requested_later,
 	    the_floor_is_what_every_member_has_on_disk,
 	    an_owner_that_stops_drops_a_lost_member_but_not_its_successor,
 	    an_owner_whose_disk_refuses_the_set_releases_the_role,
