@@ -75,6 +75,7 @@ def test_cleanup_goes_by_its_notes_where_the_configuration_is_broken(cluster):
     cluster.alpha.kill()
     good = cluster.config.read_text()
     cluster.config.write_text("[cluster\n")
+    cluster.config.with_suffix(".ini.applied").unlink(missing_ok=True)  # or `cleanup` uses it
     result = cleanup(cluster.alpha)
     assert result.returncode == DONE and not runs(pid)
     assert "cleanup: continuing with the records in" in result.stderr

@@ -491,6 +491,7 @@ def test_root_reads_a_secret_for_a_record_only_if_the_configuration_agrees(
     alpha.kill()
     if not is_configured:
         config.write_text(config.read_text().replace(files, ""))
+        config.with_suffix(".ini.applied").unlink(missing_ok=True)  # or `cleanup` uses it
     until(lambda: as_root(alpha, "cleanup").returncode == DONE, "the daemon is gone")
     assert told.read_text().split() == ["got", *(SECRET.split() if is_configured else [])]
 
@@ -523,6 +524,7 @@ def test_root_kills_a_leftover_that_has_only_its_user_to_vouch_for_it(alpha, lef
             config.read_text() + "[role other]\nnodes = alpha\nresources = a\n"
             "[resource a]\ntype = process\ncommand = /bin/true\nuser = daemon\n"
         )
+        config.with_suffix(".ini.applied").unlink(missing_ok=True)  # or `cleanup` uses it
         forge_record(alpha, pid=server.pid, started=identity(server.pid)[1])
         result = as_root(alpha, "cleanup")
         assert result.returncode == DONE, result.stderr

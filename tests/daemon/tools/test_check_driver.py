@@ -188,7 +188,7 @@ def test_a_fault_of_the_driver_is_named(tmp_path, old, new, line):
             "test $2 != refused || exit 0; grep -qx",
             "beta: the replica refuses a write: it was acknowledged",
         ),
-        ("sleep 0.05", "break", "alpha: a write waits: it was acknowledged while"),
+        ("sleep 0.05", "break", "alpha: a write waits: the write was acknowledged while"),
         (
             "sleep 0.05",
             "sleep 1000",
