@@ -374,7 +374,7 @@ const struct subcommand command_replay = {
     .summary = "show again what members decided, from their recordings",
     .details =
 	"Replays the recordings, by default this host's, through this version's rules, and stops "
-        "at the first violated guarantee. Exit code 1: a violation, or different decisions.\n"
+	"at the first violated guarantee. Exit code 1: a violation, or different decisions.\n"
 	"--audit, given the recordings of all members, checks that no role had two owners, that "
-        "epochs grew, and that no acknowledged command was lost.",
+	"epochs grew, and that no acknowledged command was lost.",
 };

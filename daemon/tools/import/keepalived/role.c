@@ -29,7 +29,7 @@ static const char UNSURE[] =
 static const char OTHER_ORDER[] =
     "The instances of this group prefer different hosts. The role follows the first instance";
 static const char MIXED[] = "The hosts differ in whether or when they preempt. Here failback is "
-                            "the same for all nodes, and is taken from the most preferred host";
+			    "the same for all nodes, and is taken from the most preferred host";
 static const char ALONE[] =
     "No other file has an instance with this virtual_router_id and this name or first address, so "
     "the role has one node";
