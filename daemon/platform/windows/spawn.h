@@ -60,7 +60,7 @@ struct launch {
 	const wchar_t *directory;   /* NULL means this process's working directory */
 	DWORD flags;                /* creation flags for CreateProcessW */
 	/* The handles to inherit: standard input, output and error, none of which is NULL, and
-	 * further handles whose values the child is told. All must be inheritable. */
+	 * further handles that are passed to the child. All must be inheritable. */
 	HANDLE standard[3], more[LAUNCH_MORE];
 	unsigned more_count;
 	/* The job in which the process is created, or NULL. The process is never outside the job,

@@ -18,7 +18,7 @@ enum code local_console_open(struct local_console **console, struct site *site,
                              const struct options *options, struct error *error);
 /* Prints the console's URL for the server at `authority`, "ADDRESS:PORT", and opens it if the
  * options say so. From then on a thread runs the commands, and exits the process when the console
- * times out or is told to stop. */
+ * times out or is cancelled. */
 enum code local_console_begin(struct local_console *console, const char *authority,
                               struct error *error);
 
