@@ -2,6 +2,7 @@
 """Compares the settings that a driver has made with a file in settings/. With FAILOVERD_UPDATE=1
 in the environment the file is written instead."""
 
+import difflib
 import os
 import re
 from pathlib import Path
@@ -16,4 +17,7 @@ def check(name, parts, varying=()):
     file = Path(__file__).parent / "settings" / f"{name}.expect"
     if os.environ.get("FAILOVERD_UPDATE"):
         file.write_text(text)
-    assert text == file.read_text()
+    expected = file.read_text()
+    assert text == expected, "\n".join(
+        difflib.unified_diff(expected.splitlines(), text.splitlines(), lineterm="")
+    )

@@ -85,7 +85,7 @@ def test_the_settings_are_those_of_the_golden_file(make):
         {
             re.escape(str(alpha.top.parent)): "",
             r"127\.\d+\.\d+": "NETWORK",
-            r"(fd.)\d+": r"\1N",
+            r"(fd[ /])\d+": r"\1N",
             r"foreign-.*": "foreign-TIME",
             r"\b[0-9a-f]{16}\b": "TERM",
         },
