@@ -6,7 +6,6 @@ stand_ins/logons.c: wine can show neither a real logon, nor that a file refuses 
 usage: accounts.py FAILOVERD ACTOR
 """
 
-import json
 import os
 import re
 import shutil
@@ -15,7 +14,7 @@ from pathlib import Path
 from unittest import mock
 
 from event_log import start, stop, wait_until
-from service import copy_to_drive, prepare, run
+from service import copy_to_drive, prepare, run, run_json
 
 PREFIX = Path(os.environ["WINEPREFIX"])
 WHO, LAB, LOG = PREFIX / "drive_c/who", PREFIX / "drive_c/lab", PREFIX / "accounts"
@@ -121,7 +120,7 @@ def programs_have_their_accounts(program):
         expect(name, account)
     wait_until(lambda: "Log on as a batch job" in LOG.read_text(errors="replace"), LOG)
     assert not lines("barred")
-    worker = json.loads(run(program, "status", "--json", expected=None))["pid"]
+    worker = run_json(program, "status")["pid"]
     assert lines(LAB / "logons").count(f"{worker} failoverd-services") == 1
     run(program, "reload")
     run(program, "stop", "app")

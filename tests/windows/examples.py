@@ -10,7 +10,6 @@ FAILOVERD_BUILD names the build for Linux.
 """
 
 import contextlib
-import json
 import os
 import re
 import shutil
@@ -24,7 +23,7 @@ from event_log import start, stop, wait_until
 from matches import certificate, store_certificate
 from roles import DRIVE, LOG
 from same import SKIPPED
-from service import copy_to_drive, free_port, prepare, run
+from service import copy_to_drive, free_port, prepare, run, run_json
 
 #: The network of the examples, the products, and what wine lacks.
 ELSEWHERE = re.compile(
@@ -89,10 +88,9 @@ def make_files(examples):
 
 def is_well(program):
     """Every resource is up, and every match has been evaluated."""
-    said = run(program, "status", "--json", expected=None)
-    if not said.startswith("{"):
+    status = run_json(program, "status")
+    if status is None:
         return False
-    status = json.loads(said)
     return (
         all(role["phase"] == "up" for role in status["roles"])
         and all(resource["state"] == "up" for resource in status["resources"])

@@ -6,7 +6,6 @@ usage: installer.py ACTOR MSI.PY OPTIONS...
 """
 
 import contextlib
-import json
 import os
 import re
 import shutil
@@ -17,7 +16,7 @@ import urllib.request
 import uuid
 from pathlib import Path
 
-from service import NOT_RUNNING, PATIENCE_S, copy_to_drive, free_port, prepare, run
+from service import NOT_RUNNING, PATIENCE_S, copy_to_drive, free_port, prepare, run, run_json
 
 FAILED = 1603 % 256
 NEWER = "99.0.0"
@@ -60,7 +59,7 @@ def write_path(path):
 
 def status(program=PROGRAM):
     """One step breaks the configuration on purpose, which the daemon's check reports as a risk."""
-    told = json.loads(run(program, "status", "--json", expected=None))
+    told = run_json(program, "status")
     assert not told["problems"] and all(risk.startswith("check: ") for risk in told["risks"]), told
     return {
         "worker": told["pid"],

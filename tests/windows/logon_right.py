@@ -6,7 +6,6 @@ runs is restarted, what runs can still be stopped, and giving the right back is 
 usage: logon_right.py FAILOVERD ACTOR
 """
 
-import json
 import shutil
 import socket
 import sys
@@ -15,7 +14,7 @@ from pathlib import Path
 from accounts import COMMON, LAB, LOG, WHO, lines
 from console import daemon_with
 from event_log import wait_until
-from service import PATIENCE_S, REFUSED, copy_to_drive, run
+from service import PATIENCE_S, REFUSED, copy_to_drive, run, run_json
 
 RIGHT, ADVICE = LAB / "batch" / COMMON, "Log on as a batch job"
 PROBED = """[role app]
@@ -86,7 +85,7 @@ def a_new_daemon_does_without_the_right(program, server):
     wait_until(lambda: lines("probe"), LOG)
     run(program, "check")
     wait_until(lambda: ADVICE not in status(program), LOG)
-    resources = json.loads(run(program, "status", "--json", expected=None))["resources"]
+    resources = run_json(program, "status")["resources"]
     assert [(each["state"], each["restarts"]) for each in resources] == [("up", 0)] * 2, resources
 
 

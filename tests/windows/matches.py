@@ -17,7 +17,7 @@ import sys
 from pathlib import Path
 
 from event_log import stop, wait_until
-from service import free_port, run
+from service import free_port, run, run_json
 
 DRIVE = Path(os.environ["WINEPREFIX"]) / "drive_c"
 PLACE, NODES = DRIVE / "pair", ("alpha", "beta")
@@ -133,8 +133,8 @@ def running(program, node):
 
 def wait_for_status(program, holds):
     def is_reached():
-        said = run(program, "status", "--json", "--run-dir", "C:/pair/alpha/run", expected=None)
-        return said.startswith("{") and holds(json.loads(said))
+        status = run_json(program, "status", "--run-dir", "C:/pair/alpha/run")
+        return status is not None and holds(status)
 
     wait_until(is_reached, PLACE / "log")
 

@@ -9,7 +9,6 @@ FAILOVERD_BUILD names the build for Linux.
 """
 
 import contextlib
-import json
 import os
 import re
 import shutil
@@ -19,7 +18,7 @@ import sys
 from pathlib import Path
 
 from same import SKIPPED
-from service import PATIENCE_S, free_port, run, wait_for
+from service import PATIENCE_S, free_port, run, run_json, wait_for
 
 PLACE = Path(os.environ["WINEPREFIX"]) / "drive_c" / "operating"
 FILES = {"config": "failoverd.ini", "key": "node.key", "state-dir": "state", "run-dir": "run"}
@@ -76,9 +75,7 @@ def join(program, windows, linux):
 
 def compare(program, windows):
     def checked():
-        found = json.loads(
-            run(program, "check", "--all", "--json", *windows.options(), expected=None)
-        )
+        found = run_json(program, "check", "--all", *windows.options())
         return (
             all(
                 member["ok"] and member["document"]["check"]["ago_ms"] is not None

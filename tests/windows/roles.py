@@ -7,7 +7,6 @@ usage: roles.py FAILOVERD ACTOR EXAMPLE
 """
 
 import contextlib
-import json
 import os
 import re
 import shutil
@@ -17,7 +16,7 @@ import sys
 from pathlib import Path
 
 from event_log import kill_worker, start, stop, wait_until
-from service import NOT_RUNNING, copy_to_drive, prepare, run
+from service import NOT_RUNNING, copy_to_drive, prepare, run, run_json
 
 PREFIX = Path(os.environ["WINEPREFIX"])
 DRIVE, LOG = PREFIX / "drive_c", PREFIX / "roles"
@@ -135,7 +134,7 @@ def the_guard_keeps_the_port_while_no_worker_runs(program, guard):
 
 
 def may_vote(program):
-    status = json.loads(run(program, "status", "--json", expected=None))
+    status = run_json(program, "status")
     return not status["abstaining"] and not status["relearning"]
 
 

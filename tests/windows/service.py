@@ -10,6 +10,7 @@ To be run in a wine session of its own (see session): a host has one service of 
 
 import contextlib
 import http.client
+import json
 import os
 import re
 import shutil
@@ -25,7 +26,7 @@ sys.path.append(str(Path(__file__).resolve().parents[1]))
 
 from ports import free_port  # noqa: E402
 
-REFUSED, NOT_RUNNING = 1, 4
+REFUSED, UNHEALTHY, NOT_RUNNING, DEGRADED = 1, 3, 4, 6
 OTHER_USER = 1
 SERVICE_SPECIFIC_ERROR = 1066
 PATIENCE_S = 60
@@ -55,6 +56,24 @@ def run(program, *words, expected=0):
         text = Path(out.name).read_text()
     assert expected in (None, done.returncode), f"{words}: {done.returncode}\n{text}"
     return text
+
+
+def run_json(program, *words):
+    """Returns the document that the command prints with --json, or None if it prints none. The
+    standard error goes to the log of the test, because wine writes to it too. An exit code that
+    failoverd does not have, such as that of a crash, fails the test."""
+    with tempfile.TemporaryFile("w+") as out:
+        done = subprocess.run(
+            ["wine", program, *words, "--json"],
+            stdin=subprocess.DEVNULL,
+            stdout=out,
+            timeout=PATIENCE_S,
+            check=False,
+        )
+        out.seek(0)
+        text = out.read()
+    assert done.returncode in (0, REFUSED, UNHEALTHY, NOT_RUNNING, DEGRADED), (done, text)
+    return json.loads(text) if text else None
 
 
 def copy_to_drive(program, directory="programs"):

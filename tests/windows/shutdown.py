@@ -6,14 +6,13 @@ has an exit status, like one that has finished its work.
 usage: shutdown.py FAILOVERD
 """
 
-import json
 import os
 import signal
 import sys
 from pathlib import Path
 
 from event_log import start, wait_until
-from service import PATIENCE_S, copy_to_drive, prepare, run
+from service import PATIENCE_S, copy_to_drive, prepare, run, run_json
 
 PREFIX = Path(os.environ["WINEPREFIX"])
 DRIVE, LOG = PREFIX / "drive_c", PREFIX / "shutdown"
@@ -50,7 +49,7 @@ def main(program):
     try:
         wait_until(lambda: "app: up" in LOG.read_text(errors="replace"), LOG)
         assert UP.exists()
-        worker = json.loads(run(program, "status", "--json", expected=None))["pid"]
+        worker = run_json(program, "status")["pid"]
         daemon.send_signal(signal.SIGINT)
         wait_until(ASKED.exists, LOG)
         run("taskkill", "/f", "/pid", str(worker))
