@@ -284,6 +284,7 @@ static bool describe_datagram(struct work *work)
 	    !read_file(work, work->operands[0]))
 		return false;
 	member_keys_load(&work->admission, &work->config, &work->secret);
+	work->admission.cluster_id = CLUSTER_ID_NONE; /* accepts the pages of any cluster */
 	enum refusal refusal = admission_open(&work->admission, work->bytes, work->length,
 	                                      (struct arrival){0}, &message);
 	if (refusal == REFUSAL_NONE)
