@@ -60,7 +60,8 @@ static bool voters_are_even(const struct subject *on, struct evidence *evidence)
 	evidence_add(
 	    evidence, 'z',
 	    setup_passive(&on->draft->config->setup) != NO_MEMBER
-		? "remove the passive witness, or add a voter on another machine"
+		? "for an odd number of voters, remove the passive witness, or add a voter on "
+		  "another machine"
 		: "add a [witness NAME] on another machine, or with type = directory, etcd or s3 "
 		  "where all nodes can write");
 	return voters > 0 && voters % 2 == 0 && !lacks_vote(on->draft);
@@ -203,7 +204,7 @@ const struct rule cluster_rules[] = {
     {RULE_ERROR | RULE_COUNTS, has_no_voter, .keys = {{SECTION_NODE, "votes"}},
      .sentence = "no member has a vote; expected votes = 1 for an odd number of members"},
     {RULE_ERROR | RULE_COUNTS, nodes_are_not_two, .keys = {{SECTION_CLUSTER, "two_node"}},
-     .sentence = "two_node = yes is for two nodes, and the number of nodes is {x}"},
+     .sentence = "two_node = yes requires exactly two [node] sections, but the file has {x}"},
     {RULE_ERROR | RULE_COUNTS, pair_lacks_vote,
      .keys = {{SECTION_CLUSTER, "two_node"}, {SECTION_NODE, "votes"}},
      .sentence = "two_node = yes needs a third vote or fencing: a witness on any third machine, a "
@@ -211,9 +212,9 @@ const struct rule cluster_rules[] = {
                  "section for each node; see TWO NODES ALONE in failoverd-cookbook(7)"},
     {RULE_ERROR | RULE_COUNTS, pair_lacks_fence,
      .keys = {{SECTION_CLUSTER, "two_node"}, {SECTION_NODE, "votes"}},
-     .sentence = "two_node = yes without a third vote needs a vote and a [fence] section for each "
-                 "of the two nodes, and no other member; see TWO NODES ALONE in "
-                 "failoverd-cookbook(7)"},
+     .sentence = "without a third vote, two_node = yes requires that both nodes have a vote and a "
+                 "[fence] section, and that the cluster has no other member; see TWO NODES ALONE "
+                 "in failoverd-cookbook(7)"},
     {RULE_ERROR, lease_is_too_short,
      .keys = {{SECTION_CLUSTER, "lease"},
               {SECTION_CLUSTER, "heartbeat"},
@@ -227,10 +228,11 @@ const struct rule cluster_rules[] = {
     {RULE_WARNING | RULE_COUNTS, has_no_role,
      .sentence = "there is no section [role NAME]; nothing will fail over"},
     {RULE_WARNING | RULE_COUNTS, voter_is_single, .keys = {{SECTION_NODE, "votes"}},
-     .sentence = "there is only one voter; without it nothing can run or fail over"},
+     .sentence =
+         "the cluster has only one voter; if that member fails, no role can run or fail over"},
     {RULE_WARNING | RULE_COUNTS, voters_are_even, .keys = {{SECTION_NODE, "votes"}},
-     .sentence = "{x} voters are an even number; after the loss of {y}, there is no quorum and "
-                 "nothing fails over: {z}"},
+     .sentence = "the cluster has an even number of voters ({x}); after the loss of {y} of them, "
+                 "there is no quorum and nothing fails over: {z}"},
     {RULE_WARNING | RULE_COUNTS, drop_voter_after_is_idle,
      .keys = {{SECTION_CLUSTER, "drop_voter_after"},
               {SECTION_CLUSTER, "min_voters"},
@@ -248,15 +250,14 @@ const struct rule cluster_rules[] = {
      .keys = {{SECTION_CLUSTER, "lease"},
               {SECTION_CLUSTER, "timing"},
               {SECTION_CLUSTER, "heartbeat"}},
-     .sentence =
-         "the lease of {x} is short; below 200ms a pause of a busy host can cause a failover: see "
-         "`failoverd check --timing`"},
+     .sentence = "the lease of {x} is short; with a lease below 200ms, a brief stall of a busy "
+                 "host can cause a needless failover: see `failoverd check --timing`"},
     {RULE_WARNING, lease_is_long,
      .keys = {{SECTION_CLUSTER, "lease"},
               {SECTION_CLUSTER, "timing"},
               {SECTION_CLUSTER, "heartbeat"}},
-     .sentence = "the lease of {x} is longer than a minute; a takeover waits for it, and so does "
-                 "the vote of every member that reboots"},
+     .sentence = "the lease of {x} is longer than a minute; every takeover is delayed that long, "
+                 "and a member that reboots cannot vote for that long"},
     {RULE_WARNING | RULE_COUNTS, hook_timeout_is_idle,
      .keys = {{SECTION_CLUSTER, "hook_timeout"}, {SECTION_CLUSTER, "hook"}, {SECTION_ROLE, "hook"}},
      .sentence = "hook_timeout has no effect without the key 'hook'"},

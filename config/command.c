@@ -235,8 +235,8 @@ static enum code check_word(const struct scan *scan, const char *word, struct er
 		                 scan->shell, excerpt_of(word).text);
 	if (scan->command.word_count == 0 && !scan->is_list && is_assignment(word))
 		return error_set(error, CODE_INVALID,
-		                 "'%.*s' sets a variable, and no shell reads the command; use the "
-		                 "key 'environment'",
+		                 "'%.*s' would set a variable in a shell, but no shell reads the "
+		                 "command; set variables with the key 'environment'",
 		                 (int)strcspn(word, "=") + 1, word);
 	if (scan->command.word_count == 0 && !scan->is_list && !value_is_absolute(word))
 		return error_set(
@@ -256,12 +256,13 @@ static void doubt_word(const struct scan *scan, const char *word, struct error *
 		return;
 	if (scan->lookalike != NULL)
 		(void)error_set(doubt, CODE_INVALID,
-		                "'%s' contains a character that looks like %s but is not; put "
-		                "the word in quotes if that is intended",
+		                "'%s' contains a character that only looks like %s; retype the "
+		                "character, or put the word in quotes if it is intended",
 		                excerpt_of(word).text, scan->lookalike);
 	else if (scan->lost_backslash)
 		(void)error_set(doubt, CODE_INVALID,
-		                "'%s' has lost a backslash; to keep it, use single quotes",
+		                "a backslash in '%s' was read as an escape character and removed; "
+		                "to keep the backslash, put the word in single quotes",
 		                excerpt_of(word).text);
 	else if (scan->suspect != NULL)
 		(void)error_set(doubt, CODE_INVALID,
@@ -324,7 +325,8 @@ enum code value_command_doubted(const char *text, struct command *command, struc
 	if (code != CODE_OK)
 		return code;
 	if (scan.command.word_count == 0)
-		return error_set(error, CODE_INVALID, "no command is given");
+		return error_set(error, CODE_INVALID,
+		                 "the command is empty; expected a program and its arguments");
 	memcpy(command, &scan.command, sizeof *command);
 	return CODE_OK;
 }
@@ -360,9 +362,10 @@ static enum code check_variable(const struct command *list, const char *word, bo
 		                 excerpt_of(word).text);
 	for (; other != word; other += strlen(other) + 1)
 		if (strncmp(other, word, length + 1) == 0)
-			return error_set(error, CODE_INVALID,
-			                 "'%s' sets a variable that is already set",
-			                 excerpt_of(word).text);
+			return error_set(
+			    error, CODE_INVALID,
+			    "'%s' sets a variable that is already set earlier in the list",
+			    excerpt_of(word).text);
 	return CODE_OK;
 }
 
@@ -379,7 +382,8 @@ static enum code take_variables(const char *text, bool are_files, struct command
 		word += strlen(word) + 1;
 	}
 	if (code == CODE_OK && scan.command.word_count == 0)
-		return error_set(error, CODE_INVALID, "no variable is given");
+		return error_set(error, CODE_INVALID,
+		                 "the list of variables is empty; expected NAME=value");
 	if (code == CODE_OK)
 		memcpy(list, &scan.command, sizeof *list);
 	return code;
@@ -399,14 +403,16 @@ const char *assignment_value(const char *word)
 
 enum code value_secret_files(const char *text, struct command *list, struct error *error)
 {
-	static const char hint[] = "; write it with /, or in single quotes, which keep a backslash";
+	static const char hint[] =
+	    "; write the path with /, or put it in single quotes to keep its backslashes";
 	struct command found = {0};
 	struct error doubt;
 	const enum code code = take_variables(text, true, &found, &doubt, error);
 	if (code != CODE_OK)
 		return code;
 	if (found.word_count > CONFIG_SECRETS_MAX)
-		return error_set(error, CODE_TOO_LARGE, "there are more than %d secret files",
+		return error_set(error, CODE_TOO_LARGE,
+		                 "too many secret files are listed; at most %d are allowed",
 		                 CONFIG_SECRETS_MAX);
 	for (uint8_t i = 0; i < found.word_count; i++) {
 		const char *word = command_word(&found, i);

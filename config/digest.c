@@ -43,9 +43,9 @@ enum code parse_digest_key(const char *text, char *key, struct error *error)
 {
 	const size_t length = strspn(text, "0123456789abcdefABCDEF");
 	if (length != CONFIG_DIGEST_KEY_BYTES - 1 || text[length] != '\0')
-		return error_set(
-		    error, CODE_INVALID,
-		    "expected 32 random hexadecimal digits, as `openssl rand -hex 16` prints them");
+		return error_set(error, CODE_INVALID,
+		                 "the digest key must be 32 random hexadecimal digits; generate "
+		                 "one with `openssl rand -hex 16`");
 	memcpy(key, text, CONFIG_DIGEST_KEY_BYTES);
 	return CODE_OK;
 }
@@ -256,8 +256,9 @@ enum code digest_check_identities(const struct config *config, struct error *err
 				return error_set(
 				    error, CODE_INVALID,
 				    "[resource %s] and [resource %s] run the same program, and "
-				    "voters cannot tell them apart; set digest_key in [cluster] to "
-				    "what `openssl rand -hex 16` prints",
+				    "voters cannot tell the two resources apart without a "
+				    "digest_key; set digest_key in [cluster] to the output of "
+				    "`openssl rand -hex 16`",
 				    config->resources[index].name, twin->name);
 		}
 	return CODE_OK;

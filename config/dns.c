@@ -131,10 +131,10 @@ static enum code add_target(const char *text, char target[CONFIG_HOST_BYTES], st
 	bool is_there = false;
 	const bool is_address = address_read(text, &address);
 	if (*target != '\0' && (!is_address || !begins_with_address(target)))
-		return error_set(
-		    error, CODE_INVALID,
-		    "'%s' is one too many: expected addresses, or one name and nothing else",
-		    excerpt_of(text).text);
+		return error_set(error, CODE_INVALID,
+		                 "'%s' cannot be combined with the preceding targets: a DNS record "
+		                 "points either to addresses or to a single host name",
+		                 excerpt_of(text).text);
 	if (!is_address && !is_host(text))
 		return error_set(error, CODE_INVALID,
 		                 "'%s' is neither an address nor a full host name",
@@ -147,9 +147,10 @@ static enum code add_target(const char *text, char target[CONFIG_HOST_BYTES], st
 	address_format(&address, item);
 	const unsigned count = count_targets(target, item, &is_there);
 	if (is_there)
-		return error_set(error, CODE_INVALID, "'%s' is listed twice", item);
+		return error_set(error, CODE_INVALID, "the address '%s' is listed twice", item);
 	if (count == DNS_TARGETS_MAX)
-		return error_set(error, CODE_TOO_LARGE, "there are more than %d addresses",
+		return error_set(error, CODE_TOO_LARGE,
+		                 "the DNS record has too many addresses; at most %d are allowed",
 		                 DNS_TARGETS_MAX);
 	text_append_item(target, CONFIG_HOST_BYTES, ",", item);
 	return CODE_OK;
@@ -194,7 +195,7 @@ enum code dns_server(const char *text, struct address *address, uint16_t *port, 
 	if ((size_t)(end - start) >= sizeof host || (is_bracketed && *end != ']') ||
 	    (*behind != '\0' && *behind != ':'))
 		return error_set(error, CODE_INVALID,
-		                 "'%s' is not the address of a server, such as 10.0.0.53 or "
+		                 "'%s' is not the address of a name server, such as 10.0.0.53 or "
 		                 "[2001:db8::53]:5353",
 		                 excerpt_of(text).text);
 	(void)snprintf(host, sizeof host, "%.*s", (int)(end - start), start);
@@ -223,7 +224,8 @@ enum code dns_servers_read(const char *text, struct dns_servers *servers, struct
 	char item[CONFIG_HOST_BYTES + 1], texts[DNS_SERVERS_MAX][DNS_SERVER_BYTES];
 	for (servers->count = 0; text != NULL; servers->count++) {
 		if (servers->count == DNS_SERVERS_MAX)
-			return error_set(error, CODE_TOO_LARGE, "there are more than %d servers",
+			return error_set(error, CODE_TOO_LARGE,
+			                 "too many name servers are listed; at most %d are allowed",
 			                 DNS_SERVERS_MAX);
 		struct dns_server *server = &servers->at[servers->count];
 		text = next_item(text, item);
@@ -233,8 +235,8 @@ enum code dns_servers_read(const char *text, struct dns_servers *servers, struct
 		dns_server_text(server, texts[servers->count]);
 		for (unsigned i = 0; i < servers->count; i++)
 			if (strcmp(texts[i], texts[servers->count]) == 0)
-				return error_set(error, CODE_INVALID, "'%s' is listed twice",
-				                 texts[i]);
+				return error_set(error, CODE_INVALID,
+				                 "the name server '%s' is listed twice", texts[i]);
 	}
 	return CODE_OK;
 }
@@ -359,29 +361,34 @@ static bool misses_last_server(const struct subject *on, struct evidence *eviden
 const struct rule dns_rules[] = {
     {RULE_ERROR, records_are_the_same, .a = IN_RESOURCE, .b = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "record"}, {SECTION_RESOURCE, "type"}},
-     .sentence = "{a} and {b} have the same record {x}"},
+     .sentence =
+         "{a} and {b} both update the DNS record {x}; only one resource may manage a record"},
     {RULE_ERROR, is_in_several_roles, .a = IN_RESOURCE,
      .keys = {{SECTION_ROLE, "resources"}, {SECTION_RESOURCE, "type"}},
-     .sentence = "{a} is in the roles {x}; a name can point to the owner of only one role"},
+     .sentence = "{a} is listed in several roles ({x}), but a DNS name can point to the owner of "
+                 "only one role"},
     {RULE_ERROR, leads_to_itself, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "target"}, {SECTION_RESOURCE, "record"}},
-     .sentence = "{a}: {x} would point to itself"},
+     .sentence = "{a}: the DNS record {x} would point to itself; set 'target' to another name or "
+                 "to addresses"},
     {RULE_ERROR, is_too_long, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "record"},
               {SECTION_RESOURCE, "target"},
               {SECTION_RESOURCE, "tsig_key"},
               {SECTION_RESOURCE, "keytab"}},
-     .sentence = "{a}: record, target, server and key file have {x} characters together; at most "
-                 "{y} are allowed"},
+     .sentence = "{a}: the DNS record name, target, server and key file path have {x} characters "
+                 "together; at most {y} are allowed"},
     {RULE_ERROR, has_two_keys, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "keytab"}, {SECTION_RESOURCE, "tsig_key"}},
-     .sentence = "{a}: an update is signed with tsig_key or with keytab, not with both"},
+     .sentence = "{a} sets both tsig_key and keytab, but DNS updates are signed with only one of "
+                 "them; remove the other"},
     {RULE_WARNING, moves_role, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "critical"}, {SECTION_RESOURCE, "type"}},
-     .sentence = "{a}: with critical = yes a name server that does not answer can stop the role"},
+     .sentence = "{a} has critical = yes, so the whole role can stop if a name server does not "
+                 "answer; set critical = no to avoid that"},
     {RULE_WARNING, misses_last_server, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "start_timeout"}, {SECTION_RESOURCE, "server"}},
-     .sentence = "{a}: if name servers do not answer, the last one is not tried within "
-                 "start_timeout; allow at least {x}s"},
+     .sentence = "{a}: if the first name servers do not answer, start_timeout expires before the "
+                 "last one is tried; set start_timeout to at least {x}s"},
     {.sentence = NULL},
 };

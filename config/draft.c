@@ -153,8 +153,8 @@ static int kind_of(struct draft *draft, unsigned line, const char *word)
 	for (int i = 0; i < SECTIONS; i++)
 		guess_offer(&guess, section_word((enum section_kind)i));
 	guess_sentence(&guess, sentence);
-	findings_error(draft->findings, line, "there is no section [%s]; %s", excerpt_of(word).text,
-	               sentence);
+	findings_error(draft->findings, line, "[%s] is not a known kind of section; %s",
+	               excerpt_of(word).text, sentence);
 	for (kind = 0; kind < SECTIONS; kind++)
 		if (strcmp(section_word((enum section_kind)kind), guess.best) == 0)
 			break;
@@ -173,10 +173,11 @@ static enum code read_fence_name(const char *text, char name[FENCE_NAME_BYTES], 
 	enum code code = value_identifier(word, node, error);
 	if (code == CODE_OK && *number != '\0' &&
 	    value_number(number, 2, CONFIG_NODE_FENCES_MAX, &turn, NULL) != CODE_OK)
-		code = error_set(error, CODE_INVALID,
-		                 "unexpected '%s' after the node name; expected nothing for the "
-		                 "node's first agent, or 2 to %d for further agents",
-		                 excerpt_of(number).text, CONFIG_NODE_FENCES_MAX);
+		code = error_set(
+		    error, CODE_INVALID,
+		    "unexpected '%s' after the node name; expected nothing for the node's first "
+		    "fence agent, or a number from 2 to %d for further agents",
+		    excerpt_of(number).text, CONFIG_NODE_FENCES_MAX);
 	if (code == CODE_OK && turn == 1)
 		snprintf(name, FENCE_NAME_BYTES, "%s", node);
 	else if (code == CODE_OK)
@@ -194,13 +195,15 @@ static bool read_name(struct draft *draft, struct section *section, const char *
 	if (section->kind == SECTION_CLUSTER) {
 		if (*text != '\0')
 			findings_error(draft->findings, section->line,
-			               "[cluster] takes no name here; write name = %s below it",
+			               "the section header [cluster] takes no name; write name = "
+			               "%s on the line below it",
 			               excerpt_of(text).text);
 		return *text == '\0';
 	}
 	if (*text == '\0') {
 		findings_error(draft->findings, section->line,
-		               "[%s] has no name; expected [%s NAME]", word, word);
+		               "the section header [%s] has no name; expected [%s NAME]", word,
+		               word);
 		return false;
 	}
 	enum code code = section->kind == SECTION_FENCE ? read_fence_name(text, name, &error)
@@ -240,8 +243,8 @@ static bool is_new(struct draft *draft, const struct section *section, const cha
 	if (other == NULL)
 		return true;
 	draft_title(draft, other, title);
-	findings_error(draft->findings, section->line, "there is already a %s in line %u", title,
-	               other->line);
+	findings_error(draft->findings, section->line,
+	               "duplicate section: there is already a %s in line %u", title, other->line);
 	return false;
 }
 
@@ -272,7 +275,8 @@ void outline_section(struct draft *draft, unsigned line, const char *inside)
 		draft->sections[draft->section_count++] = section;
 	} else if (section.kind != SECTION_CLUSTER) {
 		draft->is_partial = true;
-		findings_error(draft->findings, line, "there are more than %u %s",
+		findings_error(draft->findings, line,
+		               "too many sections: a file can define at most %u %s",
 		               groups[kind].limit, groups[kind].plural);
 	}
 }
@@ -294,7 +298,8 @@ static uint8_t find_node(struct draft *draft, struct section *section, const cha
 		if (member->is_node)
 			return i;
 		findings_error(draft->findings, section->line,
-		               "'%s' is a witness, which owns nothing; only nodes are fenced",
+		               "'%s' is a witness, which never runs roles; only a node can have a "
+		               "[fence] section",
 		               name);
 		return NO_MEMBER;
 	}

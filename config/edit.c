@@ -146,12 +146,12 @@ static bool skips_fencing(const struct edit *edit, struct edit_verdict *verdict)
 		for (uint8_t r = 0; r < after->role_count; r++)
 			if (set_has(successors, r) &&
 			    (after->roles[r].fences || !role->is_promised))
-				return object(
-				    verdict,
-				    "%s may still run %s, and the new file lacks that node, so the "
-				    "role would start without fencing: make sure that %s is off, "
-				    "and then run `failoverd reload --force`",
-				    name, before->roles[old].name, name);
+				return object(verdict,
+				              "node %s may still run role %s, and the new file no "
+				              "longer lists that node, so the role would start "
+				              "elsewhere without fencing: make sure that %s is "
+				              "off, and then run `failoverd reload --force`",
+				              name, before->roles[old].name, name);
 	}
 	return false;
 }
@@ -187,10 +187,11 @@ static bool changes_reservation_key(const struct edit *edit, struct edit_verdict
 			const char *now = reservation_key(edit->after, node->id);
 
 			if (then != NULL && now != NULL && strcmp(then, now) != 0)
-				return object(verdict,
-				              "the reservation key of %s changes, so fencing could "
-				              "remove the wrong key: first `failoverd stop %s`",
-				              node->name, role->name);
+				return object(
+				    verdict,
+				    "the new file changes the disk reservation key of node %s, so "
+				    "fencing could remove the wrong key: first `failoverd stop %s`",
+				    node->name, role->name);
 		}
 	}
 	return false;
@@ -217,11 +218,11 @@ static bool locks_out_owner(const struct edit *edit, struct edit_verdict *verdic
 
 			if (reservation_key(edit->before, node->id) == NULL &&
 			    reservation_key(edit->after, node->id) != NULL)
-				return object(
-				    verdict,
-				    "the new fence agent reserves its disks, which could lock "
-				    "out %s: if %s uses those disks, first `failoverd stop %s`",
-				    before->members[owner].name, role->name, role->name);
+				return object(verdict,
+				              "the new fence agent reserves its disks, which could "
+				              "lock node %s out of them: if role %s uses those "
+				              "disks, first `failoverd stop %s`",
+				              before->members[owner].name, role->name, role->name);
 		}
 	}
 	return false;
@@ -266,13 +267,13 @@ static bool leaves_witness_access(const struct edit *edit, struct edit_verdict *
 		     cut_off_keeps_key(&edit->before->members[i], &edit->after->members[now])))
 			continue;
 		if (2 * ++votes > voters)
-			return object(
-			    verdict,
-			    "if the old machine of %s returns, the vote of %s lets it run "
-			    "roles a second time: first wipe the machine or revoke its access "
-			    "to %s; see REPLACE A DEAD MEMBER in failoverd-cookbook(7)",
-			    before->members[i].name, before->members[w].name,
-			    before->members[w].name);
+			return object(verdict,
+			              "if the old machine of member %s returns, it can run second "
+			              "copies of roles with the vote of passive witness %s: first "
+			              "wipe the machine or revoke its access to %s; see REPLACE A "
+			              "DEAD MEMBER in failoverd-cookbook(7)",
+			              before->members[i].name, before->members[w].name,
+			              before->members[w].name);
 	}
 	return false;
 }
@@ -310,12 +311,12 @@ static bool forgets_stray(const struct edit *edit, struct edit_verdict *verdict)
 		/* The daemon never removes a stray address. */
 		if (edit->is_stray[i] && !type_is_address(resource) &&
 		    !can_find(edit->after, resource))
-			return object(
-			    verdict,
-			    "resource %s runs here as a stray, and the new file changes or removes "
-			    "it, so nothing would stop or report it: stop it by hand first, or, if "
-			    "its status is wrong, first set only stray = ignore",
-			    resource->name);
+			return object(verdict,
+			              "resource %s runs here as a stray (without its role), and "
+			              "the new file changes or removes the resource, so nothing "
+			              "would stop or report it: stop it by hand first, or, if its "
+			              "status is wrong, first set only stray = ignore",
+			              resource->name);
 	}
 	return false;
 }
@@ -372,11 +373,11 @@ static bool drops_current_copies(const struct edit *edit, struct edit_verdict *v
 			    &after->roles[r], setup_member_of(after, before->members[i].id));
 		}
 		if (dropped != NULL && !keeps_one)
-			return object(
-			    verdict,
-			    "%s has the newest data of %s, and no node that the new file lists for "
-			    "that role is in sync: first add a node, and move the role there",
-			    dropped, after->roles[r].name);
+			return object(verdict,
+			              "node %s has the newest data of role %s, and no node that "
+			              "the new file lists for that role is in sync: first add a "
+			              "node, and move the role there",
+			              dropped, after->roles[r].name);
 	}
 	return false;
 }
@@ -414,16 +415,17 @@ static bool moves_data_in_use(const struct edit *edit, struct edit_verdict *verd
 		if (then == NULL || !edit->had[r].is_seeded || edit->had[r].is_stopped)
 			continue;
 		if (receiver != NULL)
-			return object(verdict,
-			              "role %s will not know which copies of %s are current: first "
-			              "`failoverd stop %s`, and afterwards seed the data on a node "
-			              "that was in sync",
-			              receiver, then->name, role->name);
+			return object(
+			    verdict,
+			    "the new file moves replicated data to role %s, which will not know "
+			    "which copies of resource %s are current: first `failoverd stop %s`, "
+			    "and afterwards seed the data on a node that was in sync",
+			    receiver, then->name, role->name);
 		if (now != NULL && strcmp(replicated_place(then), replicated_place(now)) != 0)
 			return object(
 			    verdict,
-			    "the new file has another location for the data of %s: if that is "
-			    "intended, first `failoverd stop %s`, and move the data",
+			    "the new file changes where resource %s keeps its replicated data: if "
+			    "that is intended, first `failoverd stop %s`, and move the data",
 			    now->name, role->name);
 	}
 	return false;
@@ -439,8 +441,9 @@ static bool loses_in_sync_set(const struct edit *edit, struct edit_verdict *verd
 
 		if (receiver != NULL)
 			return object(verdict,
-			              "%s would get the data of %s without its in-sync set, and "
-			              "would have to be seeded again: keep the name of the role",
+			              "role %s would get the replicated data of role %s without "
+			              "knowing which copies are in sync, and would have to be "
+			              "seeded again: keep the name of the role",
 			              receiver, edit->before->setup.roles[r].name);
 	}
 	return false;
@@ -479,11 +482,11 @@ static bool loses_stop(const struct edit *edit, struct edit_verdict *verdict)
 
 		if (set_has(renamed, r) && !role->is_stopped && role->owner == 0 &&
 		    (role->had_owner || set_has(of_started, r)))
-			return object(
-			    verdict,
-			    "role %s would start the resources of a stopped role: rename the "
-			    "stopped role in a separate change, to a name that was never used",
-			    edit->after->setup.roles[r].name);
+			return object(verdict,
+			              "with the new file, role %s would start the resources of a "
+			              "stopped role: rename the stopped role in a separate change, "
+			              "to a name that was never used",
+			              edit->after->setup.roles[r].name);
 	}
 	return false;
 }
@@ -510,19 +513,19 @@ static bool stops_successor(const struct edit *edit, uint8_t old, uint8_t r,
 
 	if (edit->have[r].is_stopped)
 		return object(verdict,
-		              "resources of %s would be stopped, because the last command for "
-		              "their new role was `failoverd stop %s`",
+		              "the resources of role %s would be stopped, because the new file "
+		              "moves them to a role that was stopped with `failoverd stop %s`",
 		              from, to);
 	if (waits_for_maintenance(edit, old, r))
 		return object(
 		    verdict,
-		    "resources of %s would be stopped, because no node takes their new role %s "
-		    "while the cluster is in maintenance: end the maintenance first",
+		    "the resources of role %s would be stopped, because no node takes their new "
+		    "role %s while the cluster is in maintenance: end the maintenance first",
 		    from, to);
 	if (!set_has(edit->unplaced, r))
 		return false;
 	verdict->unplaced = r;
-	return object(verdict, "role %s would be stopped", from);
+	return object(verdict, "with the new file, role %s would be stopped", from);
 }
 
 static bool causes_outage(const struct edit *edit, struct edit_verdict *verdict)
@@ -552,10 +555,11 @@ static bool lacks_program(const struct edit *edit, struct edit_verdict *verdict)
 			if (then != NULL && edit->had[r].is_up &&
 			    edit->had[r].owner == name_id(edit->self) &&
 			    strcmp(then->start.words, now->start.words) != 0)
-				return object(verdict,
-				              "resource %s would be stopped, and could not start "
-				              "again: this host has no program %s",
-				              now->name, now->start.words);
+				return object(
+				    verdict,
+				    "with the new file, resource %s would be stopped, and could "
+				    "not start again: this host has no program %s",
+				    now->name, now->start.words);
 		}
 	return false;
 }
@@ -637,9 +641,9 @@ static bool is_too_early(const struct edit *edit, struct edit_verdict *verdict)
 	const bool is_same = strcmp(gets, moves) == 0;
 
 	return object(verdict,
-	              "resource %s, which is up here in role %s, is in role %s of the new file, "
-	              "which %s has%s%s: change the file and reload %s first, or `failoverd move "
-	              "%s` here, to avoid an outage",
+	              "resource %s is up here in role %s, but the new file moves it to role %s, "
+	              "which node %s owns%s%s: change the file and reload %s first, or `failoverd "
+	              "move %s` here, to avoid an outage",
 	              delay.resource, delay.role, gets, owner, is_same ? "" : " as ",
 	              is_same ? "" : moves, owner, moves);
 }
@@ -668,9 +672,9 @@ static bool is_deadlock(const struct edit *edit, struct edit_verdict *verdict)
 
 	if (delay.wait.moves == NULL)
 		return object(verdict,
-		              "role %s goes from %s to %s, and each node would have to load the "
-		              "new file before the other: list the old and the new nodes in one "
-		              "change, and remove the old ones in the next",
+		              "the new file moves role %s from node %s to node %s, and each node "
+		              "would have to load the new file before the other: list the old and "
+		              "the new nodes in one change, and remove the old ones in the next",
 		              delay.role, stuck, other);
 	return object(verdict,
 	              "roles %s on %s and %s on %s exchange resources, and each node would have to "

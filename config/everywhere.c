@@ -86,19 +86,22 @@ static bool leaves_no_role(const struct subject *on, struct evidence *evidence)
 
 const struct rule everywhere_rules[] = {
     {RULE_ERROR, name_is_taken, .a = IN_ROLE,
-     .sentence = "the name of {a} is reserved for the resources with everywhere = yes; rename it"},
+     .sentence = "{a} has a name that failoverd reserves for running the resources with everywhere "
+                 "= yes; rename the role"},
     {RULE_ERROR, needs_the_owner, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "resources"},
               {SECTION_RESOURCE, "needs"},
               {SECTION_RESOURCE, "everywhere"}},
-     .sentence = "in {a}, '{x}' runs on every node, but needs '{y}', which runs only on the owner; "
-                 "list '{x}' first, or set its key 'needs'"},
+     .sentence = "in {a}, resource '{x}' runs on every node, but needs resource '{y}', which runs "
+                 "only on the role's owner; list '{x}' first, or set its key 'needs'"},
     {RULE_ERROR, is_probed_while_down, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "probe_standby"}, {SECTION_RESOURCE, "everywhere"}},
-     .sentence = "{a} runs on every node, and so do its probes; remove probe_standby"},
+     .sentence =
+         "{a} has everywhere = yes, so its probes already run on every node; remove probe_standby"},
     {RULE_ERROR, is_one_too_many, .a = IN_RESOURCE, .keys = {{SECTION_RESOURCE, "everywhere"}},
      .sentence = "{a}: at most {x} resources can have everywhere = yes"},
     {RULE_ERROR, leaves_no_role, .a = IN_RESOURCE, .keys = {{SECTION_RESOURCE, "everywhere"}},
-     .sentence = "{a}: a file with everywhere = yes can have at most {x} roles"},
+     .sentence = "{a} has everywhere = yes, which limits the configuration to {x} roles, but the "
+                 "file defines more"},
     {.sentence = NULL},
 };

@@ -263,17 +263,19 @@ const struct rule fence_rules[] = {
          "{a} and {b} name different Hyper-V hosts, so a powered-off copy of the virtual machine "
          "would count as proof of fencing; list all hosts in one section, separated by commas"},
     {RULE_ERROR, status_is_no_proof, .a = IN_FENCE, .keys = {{SECTION_FENCE, "early_status"}},
-     .sentence = "{a}: {x} reports a suspended machine as off, which would resume with its roles; "
-                 "remove early_status"},
+     .sentence = "{a}: the fence agent {x} reports a suspended machine as off, although the "
+                 "machine could resume and run its roles again; remove early_status"},
     {RULE_ERROR, fence_turn_is_missing, .a = IN_FENCE,
-     .sentence = "there is no section [fence {x}] before {a}; agents are numbered without gaps"},
+     .sentence = "there is no section [fence {x}] before {a}; the fence agents of a node must be "
+                 "numbered without gaps"},
     {RULE_ERROR | RULE_COUNTS, fence_is_missing, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "fence"}, {SECTION_ROLE, "nodes"}},
-     .sentence = "{a} has fence = before-takeover, but there is no section [fence NODE] for {x}"},
+     .sentence = "{a} has fence = before-takeover, but there is no [fence NODE] section for the "
+                 "following nodes: {x}"},
     {RULE_WARNING | RULE_COUNTS, fence_is_unused, .a = IN_FENCE, .keys = {{SECTION_ROLE, "fence"}},
-     .sentence = "{a} is never used: no role that {x} may own has fence = before-takeover"},
+     .sentence = "{a} is never used: no role that node {x} may own has fence = before-takeover"},
     {RULE_WARNING | RULE_COUNTS, proof_is_missing, .a = IN_ROLE, .keys = {{SECTION_ROLE, "fence"}},
-     .sentence = "{a} has fence = on-proof, but no agent may be asked for the status of {x}; "
-                 "see early_status"},
+     .sentence = "{a} has fence = on-proof, but no fence agent may be asked for the power status "
+                 "of node {x}; see the key early_status in failoverd-fence(5)"},
     {.sentence = NULL},
 };

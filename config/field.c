@@ -46,8 +46,8 @@ static enum code choose(const char *text, const char *const words[], uint8_t *ch
 	for (size_t i = 0; words[i] != NULL; i++)
 		guess_offer(&guess, words[i]);
 	guess_sentence(&guess, sentence);
-	return error_set(error, CODE_INVALID, "'%s' is unknown; %s", excerpt_of(text).text,
-	                 sentence);
+	return error_set(error, CODE_INVALID, "'%s' is not a valid value; %s",
+	                 excerpt_of(text).text, sentence);
 }
 
 static_assert(sizeof(enum config_use) == sizeof(unsigned), "a choice is stored as unsigned");
@@ -122,7 +122,8 @@ static enum code take_compare(const struct field *field, void *at, const char *t
 	uint8_t choice = 0, *set = at;
 	const enum code code = choose(text, field->row->words, &choice, error);
 	if (code == CODE_OK && (*set >> choice & 1) != 0)
-		return error_set(error, CODE_INVALID, "'%s' is listed twice", text);
+		return error_set(error, CODE_INVALID, "the certificate field '%s' is listed twice",
+		                 text);
 	if (code == CODE_OK)
 		*set |= (uint8_t)(1U << choice);
 	return code;
@@ -271,10 +272,12 @@ static enum code take_span(const struct field *field, void *at, const char *text
 	if (code != CODE_OK)
 		return code;
 	if (span.ns < bound(field->row->low).ns)
-		return error_set(error, CODE_INVALID, "'%s' is too short; at least %s is needed",
+		return error_set(error, CODE_INVALID,
+		                 "the duration '%s' is too short; the minimum is %s",
 		                 excerpt_of(text).text, field->row->low);
 	if (span.ns > bound(field->row->high).ns)
-		return error_set(error, CODE_INVALID, "'%s' is too long; at most %s is allowed",
+		return error_set(error, CODE_INVALID,
+		                 "the duration '%s' is too long; the maximum is %s",
 		                 excerpt_of(text).text, field->row->high);
 	memcpy(at, &span, sizeof span);
 	return CODE_OK;
@@ -398,7 +401,7 @@ static enum code take_failback(const struct field *field, void *at, const char *
 		return CODE_OK;
 	if (strchr("0123456789", *text) == NULL)
 		return error_set(error, CODE_INVALID,
-		                 "'%s' is neither never nor a duration, such as 10m",
+		                 "'%s' is neither the word 'never' nor a duration, such as 10m",
 		                 excerpt_of(text).text);
 	return take_span(field, &role->failback, text, error);
 }
@@ -533,12 +536,13 @@ static const struct kind {
     [VALUE_ACCOUNT] = {"account name", .parse = value_account},
     [VALUE_PATH] = {"absolute path", .parse = value_path},
     [VALUE_COMMAND] = {"command", take_command, format_command, .is_list = false},
-    [VALUE_SECRET_FILES] = {"list of 1 to 4 NAME=path", take_secret_files, format_command,
-                            .is_list = false},
+    [VALUE_SECRET_FILES] = {"list of 1 to 4 secret files, each as NAME=path", take_secret_files,
+                            format_command, .is_list = false},
     [VALUE_ROLE] = {"name of another role", take_other_role, format_other_roles, .is_list = false},
     [VALUE_ROLES] = {"list of other roles", take_other_role, format_other_roles, .is_list = true},
     [VALUE_TIMING] = {.take = take_timing},
-    [VALUE_DSCP] = {"code point or number from 0 to 63", take_dscp, format_dscp, .is_list = false},
+    [VALUE_DSCP] = {"DSCP code point or number from 0 to 63", take_dscp, format_dscp,
+                    .is_list = false},
     [VALUE_DIGEST_KEY] = {"32 hexadecimal digits", .parse = parse_digest_key},
     [VALUE_ADDRESSES] = {"list of 1 to 4 addresses", take_member_address, format_member_addresses,
                          .is_list = true},
@@ -547,7 +551,7 @@ static const struct kind {
     [VALUE_KEYS] = {"list of 1 or 2 public keys", take_member_key, format_member_keys,
                     .is_list = true},
     [VALUE_VOTES] = {"0 or 1", take_votes, format_votes, .is_list = false},
-    [VALUE_CPUS] = {"list of numbers from 0 to 63, or of ranges", take_cpus, format_cpus,
+    [VALUE_CPUS] = {"list of processor numbers from 0 to 63, or of ranges", take_cpus, format_cpus,
                     .is_list = true},
     [VALUE_WITNESS_TYPE] = {NULL, take_type, .get = get_choice},
     [VALUE_WITNESS_ID] = {"32 hexadecimal digits", .parse = parse_witness_id},
@@ -563,11 +567,12 @@ static const struct kind {
     [VALUE_FENCES] = {NULL, take_fences, .get = get_fences},
     [VALUE_TYPE] = {NULL, take_type, format_type, .is_list = false},
     [VALUE_RESTART] = {"number/duration or none", take_restart, format_restart, .is_list = false},
-    [VALUE_NEEDS] = {"none, or list of resources", take_need, format_needs, .is_list = true},
-    [VALUE_PROBE] = {"tcp, http, tls, ping, file, key or exec, and what to check",
-                     .take = take_probe},
-    [VALUE_NETWORKS] = {"list of 1 to 64 address/length", take_network, format_networks,
-                        .is_list = true},
+    [VALUE_NEEDS] = {"list of resource names, or none", take_need, format_needs, .is_list = true},
+    [VALUE_PROBE] =
+	{"probe kind (tcp, http, tls, ping, file, key or exec), followed by what to check",
+         .take = take_probe},
+    [VALUE_NETWORKS] = {"list of 1 to 64 IP addresses, each as address/length", take_network,
+                        format_networks, .is_list = true},
     [VALUE_INTERFACE] = {"interface name", .parse = value_interface},
     [VALUE_INTERFACES] = {"list of 1 to 8 interface names", take_interface, format_interfaces,
                           .is_list = true},
@@ -583,14 +588,17 @@ static const struct kind {
     [VALUE_HOST] = {"full host name", .parse = dns_host},
     [VALUE_SPN] = {"service principal name", .parse = dns_spn},
     [VALUE_TARGET] = {"list of addresses, or one full host name", .parse = dns_targets},
-    [VALUE_SERVER] = {"list of 1 to 4 address or address:port", .parse = dns_servers},
+    [VALUE_SERVER] = {"list of 1 to 4 name servers, each as address or address:port",
+                      .parse = dns_servers},
     [VALUE_AGENT] = {"program name or absolute path", .parse = value_agent},
     [VALUE_DRIVER] = {"driver name or absolute path", .parse = replicated_parse_driver},
     [VALUE_OWNED_ROLE] = {"role name", take_match_role, format_match_role, .is_list = false},
-    [VALUE_COMPARE] = {"list of fingerprint, subject, issuer, public_key", take_compare,
-                       .is_list = true},
-    [VALUE_CERTIFICATE] = {"absolute path or Cert: path", .parse = parse_certificate},
-    [VALUE_REGISTRY] = {"registry value or key", .parse = parse_registry},
+    [VALUE_COMPARE] = {"list of certificate fields: fingerprint, subject, issuer, public_key",
+                       take_compare, .is_list = true},
+    [VALUE_CERTIFICATE] =
+	{"absolute path of a certificate file, or Cert: path in a certificate store",
+         .parse = parse_certificate},
+    [VALUE_REGISTRY] = {"path of a registry value or key", .parse = parse_registry},
     [VALUE_WINDOWS_SERVICE] = {"service name", .parse = parse_windows_service},
 };
 
@@ -632,7 +640,7 @@ static bool take_items(const struct field *field, const char *text)
 		item[length] = '\0';
 		if (length == 0) {
 			findings_error(field->findings, field->line,
-			               "%s: an item before or after a comma is missing",
+			               "%s: the list has an empty item; remove the extra comma",
 			               field->row->key);
 			good = false;
 		} else if (!take(field, item)) {

@@ -68,15 +68,15 @@ const struct rule follow_rules[] = {
      .keys = {{SECTION_RESOURCE, "command"},
               {SECTION_RESOURCE, "address"},
               {SECTION_RESOURCE, "service"}},
-     .sentence = "{a} must follow a service, an address or the result of a command; expected "
-                 "exactly one of the keys service, address and command"},
+     .sentence = "{a} has type = follow, and needs exactly one of the keys service, address and "
+                 "command, to decide on which node its role runs"},
     {RULE_ERROR, local_value_stands_alone, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "address"}, {SECTION_RESOURCE, "service"}},
-     .sentence = "{a} sets {x} only for individual nodes; also set {x} without a node name"},
+     .sentence = "{a} sets the key {x} only for individual nodes; also set {x} without a node "
+                 "name, as the default for all nodes"},
     {RULE_ERROR, follows_own_service, .a = IN_RESOURCE, .keys = {{SECTION_RESOURCE, "service"}},
-     .sentence =
-         "{a} follows the service that {x} starts in the same role, so the role could never "
-         "start; follow a service that another system starts"},
+     .sentence = "{a} waits for the service that resource {x} starts in the same role, so the role "
+                 "could never start; name a service that another system starts"},
     {.sentence = NULL},
 };
 

@@ -48,12 +48,14 @@ static bool is_port_of_a_node(const struct subject *on, struct evidence *evidenc
 const struct rule health_port_rules[] = {
     {RULE_ERROR, ports_are_the_same, .a = IN_RESOURCE, .b = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "port"}, {SECTION_RESOURCE, "type"}},
-     .sentence = "{a} and {b} have the same port {x}; give each a port of its own"},
+     .sentence = "{a} and {b} use the same health port {x}; give each resource a port of its own"},
     {RULE_ERROR, is_in_several_roles, .a = IN_RESOURCE,
      .keys = {{SECTION_ROLE, "resources"}, {SECTION_RESOURCE, "type"}},
-     .sentence = "{a} is in the roles {x}; a port can show the owner of only one role"},
+     .sentence = "{a} is listed in several roles ({x}), but a health port can show a load balancer "
+                 "the owner of only one role"},
     {RULE_ERROR, is_port_of_a_node, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "port"}, {SECTION_RESOURCE, "type"}},
-     .sentence = "{a}: the nodes use port {x} themselves, to admit new members; choose another"},
+     .sentence = "{a}: failoverd itself uses port {x} on the nodes, to admit new members; choose "
+                 "another health port"},
     {.sentence = NULL},
 };

@@ -113,8 +113,8 @@ static bool take_line(struct reading *reading)
 	if (length > 0 && line[length - 1] == '\r')
 		length--;
 	if (length >= CONFIG_LINE_BYTES) {
-		fault(reading, "the line has %zu bytes; at most %d are allowed", length,
-		      CONFIG_LINE_BYTES - 1);
+		fault(reading, "the line is too long: it has %zu bytes, and at most %d are allowed",
+		      length, CONFIG_LINE_BYTES - 1);
 		return true;
 	}
 	if (!is_text(reading, line, length))
@@ -149,14 +149,15 @@ static void take_header(struct reading *reading)
 	char *inside = reading->line + 1;
 	char *end = strchr(inside, ']');
 	if (end == NULL) {
-		fault(reading,
-		      "the section header has no ']'; expected something like [node alpha]");
+		fault(
+		    reading,
+		    "the section header has no closing ']'; expected something like [node alpha]");
 		(void)cut_comment(inside);
 	} else {
 		const char *behind = end + 1 + strspn(end + 1, " \t");
 		if (*behind != '\0' && *behind != ';' && *behind != '#')
-			fault(reading,
-			      "there is text after the ']'; a key needs a line of its own");
+			fault(reading, "unexpected text after the ']' of the section header; put "
+			               "each key on a line of its own");
 		*end = '\0';
 	}
 	reading->user->section(reading->user->context, reading->number, inside);
@@ -176,16 +177,17 @@ static bool is_entry(struct reading *reading)
 	/* inih takes a colon for an equals sign. */
 	size_t length = strcspn(line, "=:");
 	if (line[length] != '=') {
-		fault(reading, "'%s' is neither a [section] nor `key = value`",
+		fault(reading,
+		      "the line '%s' is neither a [section] header nor of the form `key = value`",
 		      excerpt_of(line).text);
 		return false;
 	}
 	if (length == 0) {
-		fault(reading, "there is no key before the '='");
+		fault(reading, "the line has no key name before the '='; expected `key = value`");
 		return false;
 	}
 	if (length >= KEY_BYTES) {
-		fault(reading, "'%s' is too long for a key", excerpt_of(line).text);
+		fault(reading, "the key name in the line '%s' is too long", excerpt_of(line).text);
 		return false;
 	}
 	return true;

@@ -56,14 +56,17 @@ static bool comment_hides_command(const struct row *row, unsigned line,
 	if (row->value != VALUE_COMMAND && row->value != VALUE_PROBE)
 		return false;
 	if (sounds_like_command(comment->text))
-		findings_warning(findings, line, "%s: the ; begins a comment, so '%s' is not run",
+		findings_warning(findings, line,
+		                 "%s: a ';' begins a comment in this file, so the command '%s' "
+		                 "after it is not run",
 		                 row->key, comment->text);
 	if (*comment->text != '/')
 		return false;
-	findings_error(findings, line,
-	               "%s: the ; begins a comment, so '%s' would never run; write /bin/sh -c "
-	               "\"...\" with \\; in it, or begin the comment with another word",
-	               row->key, comment->text);
+	findings_error(
+	    findings, line,
+	    "%s: a ';' begins a comment in this file, so the command '%s' after it would never "
+	    "run; write /bin/sh -c \"...\" with \\; in it, or begin the comment with another word",
+	    row->key, comment->text);
 	return true;
 }
 
@@ -122,10 +125,10 @@ static void unknown_key(struct pass *pass, unsigned line, const char *key)
 	offer_keys(&guess, pass->section->kind);
 	guess_sentence(&guess, sentence);
 	if (strstr(sentence, "...") != NULL) /* the keys are too many for one line */
-		snprintf(sentence, sizeof sentence, "failoverd.ini(5) lists the keys");
+		snprintf(sentence, sizeof sentence, "see failoverd.ini(5) for the valid keys");
 	draft_title(pass->draft, pass->section, title);
-	findings_error(pass->draft->findings, line, "there is no key '%s' in %s; %s", key, title,
-	               sentence);
+	findings_error(pass->draft->findings, line, "unknown key '%s' in section %s; %s", key,
+	               title, sentence);
 	const struct row *meant = row_find(pass->section->kind, guess.best);
 	if (meant != NULL)
 		draft_refuse(pass->section, meant);
@@ -139,7 +142,8 @@ static void fence_option(struct pass *pass, unsigned line, const char *key, cons
 	struct error error;
 	struct guess guess = guess_of(key);
 	if (*value == '\0') {
-		findings_error(findings, line, "%s: this option has no value", key);
+		findings_error(findings, line,
+		               "the fence agent option '%s' has no value after the '='", key);
 		return;
 	}
 	if (option_add_fence(&fence->options, key, value, &error) != CODE_OK) {
@@ -158,8 +162,9 @@ static void fence_option(struct pass *pass, unsigned line, const char *key, cons
 	offer_keys(&guess, SECTION_FENCE);
 	if (*guess.best != '\0')
 		findings_warning(findings, line,
-		                 "the option '%s' is passed to the agent; did you mean '%s'?", key,
-		                 guess.best);
+		                 "'%s' is not a failoverd key, so it is passed to the fence agent "
+		                 "as an option; did you mean '%s'?",
+		                 key, guess.best);
 }
 
 /* Stores a key of the form param.NAME, where the file chooses NAME. */
@@ -173,7 +178,7 @@ static void parameter(struct pass *pass, unsigned line, const char *key, const c
 	if (section->key_lines[row_index(row)] == 0)
 		section->key_lines[row_index(row)] = line;
 	if (*value == '\0')
-		findings_error(findings, line, "%s: there is no value", key);
+		findings_error(findings, line, "the key '%s' has no value after the '='", key);
 	else if (ocf_parameter(&pass->draft->config->resources[section->index].parameters, name,
 	                       value, &error) != CODE_OK)
 		findings_error(findings, line, "%s", error.text);
@@ -184,7 +189,8 @@ static void refuse_empty(struct pass *pass, unsigned line, const struct row *row
 	struct text expected;
 	text_clear(&expected);
 	row_add_value(row, &expected);
-	findings_error(pass->draft->findings, line, "%s: there is no value; expected: %s", row->key,
+	findings_error(pass->draft->findings, line,
+	               "the key '%s' has no value after the '='; expected: %s", row->key,
 	               expected.bytes);
 	draft_refuse(pass->section, row);
 }
@@ -197,7 +203,10 @@ static void keys_entry(void *context, unsigned line, const char *key, const char
 	struct section *section = pass->section;
 	struct findings *findings = pass->draft->findings;
 	if (!pass->in_section)
-		findings_error(findings, line, "the key '%s' precedes the first section", key);
+		findings_error(
+		    findings, line,
+		    "the key '%s' comes before the first section header; move it into a section",
+		    key);
 	if (section == NULL)
 		return;
 	if (section->kind == SECTION_CLUSTER && strcmp(key, "two-node") == 0)
@@ -257,9 +266,10 @@ static void refuse_foreign(struct draft *draft, struct section *section, const s
 			text_add(&owners, is_in_later_type(row, i) ? ", " : " and ");
 		text_add(&owners, type_word(i));
 	}
-	findings_error(draft->findings, draft_line(section, row),
-	               "the key '%s' belongs to resources of type %s, and this one is of type %s",
-	               row->key, owners.bytes, type_word((enum resource_type)section->variant));
+	findings_error(
+	    draft->findings, draft_line(section, row),
+	    "the key '%s' is valid only for resources of type %s, but this resource is of type %s",
+	    row->key, owners.bytes, type_word((enum resource_type)section->variant));
 }
 
 /* Applies the default of a key that is not set, or reports it as missing. */
@@ -272,8 +282,9 @@ static void complete_row(struct draft *draft, struct section *section, const str
 		draft_title(draft, section, title);
 		draft_refuse(section, row);
 		if (!section->stray)
-			findings_error(draft->findings, section->line, "%s needs a key '%s': %s",
-			               title, row->key, row->help);
+			findings_error(draft->findings, section->line,
+			               "%s lacks the required key '%s': %s", title, row->key,
+			               row->help);
 		return;
 	}
 	const char *text = row_default(row, section->variant);
@@ -360,7 +371,8 @@ static void read_text(const char *text, size_t length, struct draft *draft)
 	outline_finish(draft);
 	if (!lines_read(text, length, &keys))
 		findings_error(draft->findings, 0,
-		               "the INI library failed; it must be built with multi-line entries");
+		               "cannot parse the configuration: the INI library failed; inih must "
+		               "be built with support for multi-line entries");
 	for (unsigned i = 0; i < draft->section_count; i++)
 		complete_section(draft, &draft->sections[i]);
 	local_check(draft);
@@ -386,7 +398,9 @@ static enum code load(const char *text, size_t length, const struct public_key *
 	memset(findings, 0, sizeof *findings);
 	config->setup.self = NO_MEMBER;
 	if (length > CONFIG_FILE_BYTES) {
-		findings_error(findings, 0, "the file has %zu bytes; at most %d are allowed",
+		findings_error(findings, 0,
+		               "the configuration file is too large: it has %zu bytes, and at most "
+		               "%d are allowed",
 		               length, CONFIG_FILE_BYTES);
 		return CODE_INVALID;
 	}
@@ -398,7 +412,7 @@ static enum code load(const char *text, size_t length, const struct public_key *
 	}
 	struct draft *draft = new_draft(text, length);
 	if (draft == NULL) {
-		findings_error(findings, 0, "not enough memory to read the file");
+		findings_error(findings, 0, "not enough memory to read the configuration file");
 		return CODE_INVALID;
 	}
 	draft->config = config;

@@ -90,7 +90,9 @@ static void keep(struct draft *draft, struct config_local local, const char *val
 		return;
 	if (config->local_count == CONFIG_LOCALS_MAX ||
 	    config->local_length + text.length + 1 > sizeof config->local_values) {
-		findings_error(draft->findings, local.line, "there are too many per-node values");
+		findings_error(draft->findings, local.line,
+		               "the file has too many per-node values (KEY.NODE = value), or they "
+		               "are too long in total");
 		return;
 	}
 	local.value = config->local_length;
@@ -124,10 +126,13 @@ bool local_take(struct draft *draft, const struct section *section, unsigned lin
 			return true;
 		}
 	if (!may_differ(row))
-		findings_error(draft->findings, line, "%s: this key must be the same on all nodes",
+		findings_error(draft->findings, line,
+		               "the key '%s' cannot be set per node; the setting must be the same "
+		               "on all nodes",
 		               key);
 	else if (*value == '\0')
-		findings_error(draft->findings, line, "%s: there is no value", key);
+		findings_error(draft->findings, line, "the key '%s' has no value after the '='",
+		               key);
 	else
 		keep(draft, local, value);
 	return true;
@@ -146,12 +151,13 @@ void local_check(struct draft *draft)
 			               row->key);
 		else if (row->value == VALUE_NETWORKS && type_at(type)->is_address)
 			findings_error(draft->findings, local->line,
-			               "%s.%s: this key must be the same on all nodes", row->key,
-			               config->setup.members[local->member].name);
+			               "the key '%s.%s' cannot be set per node; a virtual address "
+			               "must be the same on all nodes",
+			               row->key, config->setup.members[local->member].name);
 		else if (type == RESOURCE_REPLICATED && strcmp(row->key, "critical") == 0)
-			findings_error(
-			    draft->findings, local->line,
-			    "critical: a replicated resource must be critical on all nodes");
+			findings_error(draft->findings, local->line,
+			               "the key 'critical' cannot be set per node here; a "
+			               "replicated resource must be critical on all nodes");
 		local->line = 0; /* line numbers mean nothing once the file's text is gone */
 	}
 }

@@ -61,8 +61,10 @@ enum code parse_registry(const char *text, char *at, struct error *error)
 		                 "'%s' is not a registry value or key; expected HKLM\\KEY\\NAME",
 		                 excerpt_of(text).text);
 	if (strlen(hive) + strlen(key) >= CONFIG_PATH_BYTES)
-		return error_set(error, CODE_TOO_LARGE, "'%s' is longer than %d characters",
-		                 excerpt_of(text).text, CONFIG_PATH_BYTES - 1);
+		return error_set(
+		    error, CODE_TOO_LARGE,
+		    "the registry path '%s' is too long; at most %d characters are allowed",
+		    excerpt_of(text).text, CONFIG_PATH_BYTES - 1);
 	memcpy(at, hive, strlen(hive));
 	memcpy(at + strlen(hive), key, strlen(key) + 1);
 	return CODE_OK;
@@ -72,7 +74,7 @@ enum code parse_windows_service(const char *text, char *at, struct error *error)
 {
 	if (*text == '\0' || strpbrk(text, "/\\") != NULL || strlen(text) >= CONFIG_PATH_BYTES)
 		return error_set(error, CODE_INVALID,
-		                 "'%s' is not the name of a service, such as Spooler",
+		                 "'%s' is not the name of a Windows service, such as Spooler",
 		                 excerpt_of(text).text);
 	memcpy(at, text, strlen(text) + 1);
 	return CODE_OK;
@@ -92,8 +94,8 @@ enum code parse_certificate(const char *text, char *at, struct error *error)
 	if (end == NULL || end == store || end[1] == '\0' || strlen(text) >= CONFIG_PATH_BYTES)
 		return error_set(
 		    error, CODE_INVALID,
-		    "'%s' is not a certificate of the computer; expected "
-		    "Cert:\\LocalMachine\\STORE\\NAME, with a thumbprint or a common name",
+		    "'%s' is not a path in the Windows machine certificate store; expected "
+		    "Cert:\\LocalMachine\\STORE\\NAME, where NAME is a thumbprint or a common name",
 		    excerpt_of(text).text);
 	memcpy(at, text, strlen(text) + 1);
 	return CODE_OK;
@@ -187,21 +189,24 @@ static bool glob_is_in_directory(const struct subject *on, struct evidence *evid
 
 const struct rule match_rules[] = {
     {RULE_ERROR, match_has_no_subject, .a = IN_MATCH, .keys = MATCH_SUBJECTS,
-     .sentence = "{a} compares nothing; expected one of file, glob, command, version, "
-                 "file_version, certificate, registry and service_account"},
+     .sentence = "{a} does not say what to compare between the nodes; set one of the keys file, "
+                 "glob, command, version, file_version, certificate, registry and service_account"},
     {RULE_ERROR, match_has_many_subjects, .a = IN_MATCH, .keys = MATCH_SUBJECTS,
-     .sentence = "{a} has {x}; only one of these keys is allowed in a section"},
+     .sentence = "{a} sets the keys {x}, but a [match] section can compare only one thing; use a "
+                 "separate section for each"},
     {RULE_ERROR, match_lacks_certificate, .a = IN_MATCH,
      .keys = {{SECTION_MATCH, "compare"},
               {SECTION_MATCH, "private_key"},
               {SECTION_MATCH, "certificate"}},
-     .sentence = "{a} has {x}, which needs a certificate"},
+     .sentence = "{a} sets the key '{x}', which is valid only together with the key 'certificate'"},
     {RULE_ERROR, match_paths_are_long, .a = IN_MATCH,
      .keys = {{SECTION_MATCH, "private_key"}, {SECTION_MATCH, "certificate"}},
-     .sentence = "{a} has a certificate and a private_key of more than {x} characters together"},
+     .sentence = "{a}: the paths in 'certificate' and 'private_key' are too long; at most {x} "
+                 "characters are allowed together"},
     {RULE_ERROR, stored_certificate_has_key, .a = IN_MATCH,
      .keys = {{SECTION_MATCH, "private_key"}, {SECTION_MATCH, "certificate"}},
-     .sentence = "{a} has a private_key, which needs a certificate in a file; remove that key"},
+     .sentence = "{a} sets private_key, which works only with a certificate in a file, not in a "
+                 "Windows store; remove private_key"},
     {RULE_ERROR, glob_is_in_directory, .a = IN_MATCH, .keys = {{SECTION_MATCH, "glob"}},
      .sentence = "the glob of {a} has * or ? in a directory; wildcards are allowed only in the "
                  "last part of the path"},

@@ -20,7 +20,8 @@ static enum code add_address(struct address list[PATHS_MAX], uint8_t *count, con
 		return code;
 	for (uint8_t i = 0; i < *count; i++)
 		if (memcmp(&list[i], &address, sizeof address) == 0)
-			return error_set(error, CODE_INVALID, "'%s' is listed twice", text);
+			return error_set(error, CODE_INVALID, "the address '%s' is listed twice",
+			                 text);
 	if (*count == PATHS_MAX)
 		return value_too_many(PATHS_MAX, "addresses", error);
 	list[(*count)++] = address;
@@ -76,7 +77,8 @@ enum code take_member_key(const struct field *field, void *at, const char *text,
 		return code;
 	for (uint8_t i = 0; i < member->key_count; i++)
 		if (memcmp(&member->keys[i], &key, sizeof key) == 0)
-			return error_set(error, CODE_INVALID, "the same key is listed twice");
+			return error_set(error, CODE_INVALID,
+			                 "the same public key is listed twice for this member");
 	if (member->key_count == SEAL_KEYS_MAX)
 		return value_too_many(SEAL_KEYS_MAX, "keys", error);
 	member->keys[member->key_count++] = key;
@@ -115,9 +117,10 @@ enum code take_cpus(const struct field *field, void *at, const char *text, struc
 	uint32_t first = 0, last = 0;
 	(void)field;
 	if (!read_range(text, &first, &last))
-		return error_set(error, CODE_INVALID,
-		                 "'%s' is neither a processor from 0 to %d nor a range such as 4-7",
-		                 excerpt_of(text).text, CONFIG_CPUS - 1);
+		return error_set(
+		    error, CODE_INVALID,
+		    "'%s' is neither a processor number from 0 to %d nor a range such as 4-7",
+		    excerpt_of(text).text, CONFIG_CPUS - 1);
 	for (; first <= last; first++)
 		*cpus |= UINT64_C(1) << first;
 	return CODE_OK;
@@ -255,27 +258,30 @@ static bool has_fewer_addresses(const struct subject *on, struct evidence *evide
 
 const struct rule member_rules[] = {
     {RULE_ERROR | RULE_COUNTS, self_is_unknown, .keys = {{SECTION_NODE, "key"}},
-     .sentence = "none of the {x} keys in this file is the key of this host, {y}; add it to the "
-                 "section of this host, or use the matching secret key"},
+     .sentence = "none of the {x} public keys in this file is the key of this host, {y}; add that "
+                 "key to this host's section, or use the matching secret key"},
     {RULE_ERROR, addresses_are_shared, .a = IN_MEMBER, .b = IN_MEMBER,
-     .keys = {{SECTION_NODE, "address"}}, .sentence = "{a} and {b} share the address {x}"},
+     .keys = {{SECTION_NODE, "address"}},
+     .sentence = "{a} and {b} share the address {x}; each member needs an address of its own"},
     {RULE_ERROR, families_differ, .a = IN_MEMBER, .b = IN_MEMBER,
      .keys = {{SECTION_NODE, "address"}},
-     .sentence =
-         "path {x} between {a} and {b} would lead from {y} to {z}; expected two IPv4 or two IPv6 "
-         "addresses"},
+     .sentence = "network path {x} between {a} and {b} would connect address {y} to address {z}; "
+                 "expected two IPv4 or two IPv6 addresses"},
     {RULE_ERROR, listen_does_not_match, .a = IN_MEMBER,
      .keys = {{SECTION_NODE, "address"}, {SECTION_NODE, "listen"}},
-     .sentence = "`listen` of {a} does not match its `address`; expected one address of the same "
-                 "family for each, in the same order"},
+     .sentence = "the key 'listen' of {a} does not match its key 'address'; expected one listen "
+                 "address of the same IP version for each address, in the same order"},
     {RULE_ERROR, keys_are_shared, .a = IN_MEMBER, .b = IN_MEMBER, .keys = {{SECTION_NODE, "key"}},
-     .sentence = "{a} and {b} share a key; expected a separate key pair for each member"},
+     .sentence = "{a} and {b} have the same public key; each member needs a key pair of its own"},
     {RULE_ERROR, key_is_secret, .a = IN_MEMBER, .keys = {{SECTION_NODE, "key"}},
-     .sentence = "{a} has a secret key here, which is no longer secret: generate a new pair, and "
-                 "write here what `failoverd keygen` prints"},
+     .sentence =
+         "{a} lists a secret key instead of a public key, so the secret is exposed: generate a new "
+         "key pair, and enter the public key that `failoverd keygen` prints"},
     {RULE_ERROR, member_ids_are_shared, .a = IN_MEMBER, .b = IN_MEMBER,
-     .sentence = "the names of {a} and {b} have the same hash; rename one of them"},
+     .sentence = "the names of {a} and {b} happen to have the same hash, so failoverd cannot tell "
+                 "the members apart; rename one of them"},
     {RULE_WARNING, has_fewer_addresses, .a = IN_NODE, .keys = {{SECTION_NODE, "address"}},
-     .sentence = "{a} has fewer addresses than '{z}', so only {x} of {y} network paths lead to it"},
+     .sentence = "{a} has fewer addresses than member '{z}', so it can be reached on only {x} of "
+                 "the {y} network paths"},
     {.sentence = NULL},
 };

@@ -33,9 +33,10 @@ enum code ocf_agent(const char *text, char agent[CONFIG_AGENT_BYTES], struct err
 		                 "ocf:heartbeat:Filesystem",
 		                 excerpt_of(text).text);
 	if (strlen(text) >= CONFIG_AGENT_BYTES)
-		return error_set(error, CODE_TOO_LARGE,
-		                 "'%s' is longer than the %d characters that an agent may have",
-		                 excerpt_of(text).text, CONFIG_AGENT_BYTES - 1);
+		return error_set(
+		    error, CODE_TOO_LARGE,
+		    "the OCF agent name '%s' is too long; at most %d characters are allowed",
+		    excerpt_of(text).text, CONFIG_AGENT_BYTES - 1);
 	(void)snprintf(agent, CONFIG_AGENT_BYTES, "%s", text);
 	return CODE_OK;
 }
@@ -54,16 +55,17 @@ enum code ocf_parameter(struct agent_options *parameters, const char *name, cons
 {
 	if (name[strspn(name, letters)] != '\0' || strchr("0123456789", *name) != NULL)
 		return error_set(error, CODE_INVALID,
-		                 "'%s' is not a parameter of an agent; expected letters, digits "
-		                 "and '_'",
+		                 "'%s' is not a valid name for an agent parameter; expected "
+		                 "letters, digits and '_'",
 		                 excerpt_of(name).text);
 	if (strncmp(name, "CRM_meta_", strlen("CRM_meta_")) == 0)
 		return error_set(error, CODE_INVALID,
-		                 "the parameter '%s' cannot be set: failoverd sets it itself",
+		                 "the agent parameter '%s' is reserved: failoverd sets it itself",
 		                 name);
 	if (count(parameters) == OCF_PARAMETERS_MAX)
 		return error_set(error, CODE_TOO_LARGE,
-		                 "'%s' is one parameter too many; an agent can have at most %d",
+		                 "cannot add the parameter '%s': a resource can have at most %d "
+		                 "agent parameters",
 		                 name, OCF_PARAMETERS_MAX);
 	return option_add(parameters, name, value, error);
 }
@@ -214,12 +216,13 @@ const struct rule ocf_rules[] = {
                  "param.catalina_pid to the path of a PID file"},
     {RULE_ERROR, needs_promotion, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "agent"}, {SECTION_RESOURCE, "type"}},
-     .sentence = "{a}: the agent {x} runs on several nodes and needs one of them promoted; "
-                 "use type = replicated, see failoverd-replication(7)"},
+     .sentence =
+         "{a}: the OCF agent {x} is for promotable (primary and replica) resources, which type = "
+         "ocf does not support; use type = replicated, see failoverd-replication(7)"},
     {RULE_WARNING, is_address, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "agent"}, {SECTION_RESOURCE, "type"}},
-     .sentence = "{a}: use type = vip instead of the agent {x}: a vip address is silenced as soon "
-                 "as the lease expires, even if the daemon hangs"},
+     .sentence = "{a}: use type = vip instead of the agent {x}: a vip address stops answering as "
+                 "soon as the lease expires, even if the daemon hangs"},
     {.sentence = NULL},
 };
 

@@ -43,15 +43,16 @@ enum code option_check_name(const char *name, struct error *error)
 	static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 				      "0123456789_-";
 	if (name[strspn(name, letters)] != '\0')
-		return error_set(
-		    error, CODE_INVALID,
-		    "'%s' is not an option of a fence agent; expected letters, digits, '-' and '_'",
-		    excerpt_of(name).text);
+		return error_set(error, CODE_INVALID,
+		                 "'%s' is not a valid name for a fence agent option; expected "
+		                 "letters, digits, '-' and '_'",
+		                 excerpt_of(name).text);
 	for (size_t i = 0; i < sizeof reserved / sizeof *reserved; i++)
 		if (strcasecmp(name, reserved[i]) == 0)
-			return error_set(error, CODE_INVALID,
-			                 "the option '%s' cannot be set: failoverd sets it itself",
-			                 name);
+			return error_set(
+			    error, CODE_INVALID,
+			    "the fence agent option '%s' is reserved: failoverd sets it itself",
+			    name);
 	return CODE_OK;
 }
 
@@ -75,14 +76,16 @@ enum code option_add(struct agent_options *options, const char *name, const char
 	while (option_next(options, &other, &its_value)) {
 		int order = strcmp(other, name);
 		if (order == 0)
-			return error_set(error, CODE_EXISTS, "the option '%s' is set twice", name);
+			return error_set(error, CODE_EXISTS, "the agent option '%s' is set twice",
+			                 name);
 		if (order > 0 && place == options->length)
 			place = (size_t)(other - options->bytes);
 	}
 	if (options->length + added > sizeof options->bytes)
-		return error_set(error, CODE_TOO_LARGE,
-		                 "the options of an agent have more than %d bytes together",
-		                 CONFIG_OPTIONS_BYTES);
+		return error_set(
+		    error, CODE_TOO_LARGE,
+		    "the agent's options are too long; at most %d bytes are allowed in total",
+		    CONFIG_OPTIONS_BYTES);
 	char *at = options->bytes + place;
 	memmove(at + added, at, options->length - place);
 	memcpy(at, name, strlen(name) + 1);

@@ -59,12 +59,11 @@ bool overlap_find(const struct config *config, const struct config_resource *res
 		return false;
 	if (needed_ms <= RELEASE_MAX_MS)
 		span_text(span_ms(needed_ms), release);
-	(void)snprintf(
-	    text, OVERLAP_TEXT_BYTES,
-	    "%s may run twice in a partition, as only a stop command ends %s: set fence, "
-	    "watchdog = required, %s%s, accept_overlap or kill_suffices",
-	    role, resource->name, release[0] != '\0' ? "release = " : "stop_timeout and release",
-	    release);
+	(void)snprintf(text, OVERLAP_TEXT_BYTES,
+	               "role %s may run twice in a partition, as only a stop command ends resource "
+	               "%s: set fence, watchdog = required, %s%s, accept_overlap or kill_suffices",
+	               role, resource->name,
+	               release[0] != '\0' ? "release = " : "stop_timeout and release", release);
 	return true;
 }
 
@@ -102,9 +101,10 @@ static bool kill_cannot_suffice(const struct subject *on, struct evidence *evide
 const struct rule overlap_rules[] = {
     {RULE_ERROR, kill_cannot_suffice, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "kill_suffices"}},
-     .sentence = "{a}: killing processes does not stop what {x} starts; remove kill_suffices"},
+     .sentence = "{a} has kill_suffices = yes, but killing processes does not stop what the "
+                 "program {x} starts; remove kill_suffices"},
     {RULE_ERROR, stop_does_not_wait, .a = IN_RESOURCE, .keys = {{SECTION_RESOURCE, "stop"}},
-     .sentence = "{a}: with --no-block, systemctl returns while the unit still runs, and another "
-                 "node would start it too; remove the option"},
+     .sentence = "{a}: with --no-block in the stop command, systemctl returns while the unit still "
+                 "runs, and another node would start the unit too; remove --no-block"},
     {.sentence = NULL},
 };

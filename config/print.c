@@ -243,7 +243,8 @@ enum code config_print(const struct config *config, char *out, size_t size, size
 	config_write(config, &(struct printer){.write = buffer_write, .context = &buffer});
 	if (buffer.length >= size)
 		return error_set(error, CODE_TOO_LARGE,
-		                 "the printed configuration has %zu bytes, %zu are available",
+		                 "the printed configuration has %zu bytes, and does not fit into "
+		                 "the output buffer of %zu bytes",
 		                 buffer.length, size);
 	out[buffer.length] = '\0';
 	*length = buffer.length;

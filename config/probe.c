@@ -53,16 +53,20 @@ static enum code take_place(const char *text, uint16_t port, struct probe_questi
 		    "in [::1]:8080",
 		    excerpt_of(text).text);
 	if (length == 0 || length >= sizeof question->host)
-		return error_set(error, CODE_INVALID, "'%s' has no host", excerpt_of(text).text);
+		return error_set(
+		    error, CODE_INVALID,
+		    "the probe target '%s' has no host name or address, or the name is too long",
+		    excerpt_of(text).text);
 	memcpy(question->host, begin, length);
 	question->host[length] = '\0';
 	if (!is_host(question->host, has_brackets))
 		return error_set(error, CODE_INVALID, "'%s' is neither an address nor a host name",
 		                 excerpt_of(question->host).text);
 	if (*rest != '\0' && *rest != ':')
-		return error_set(error, CODE_INVALID,
-		                 "unexpected '%s' after the host; expected a port",
-		                 excerpt_of(rest).text);
+		return error_set(
+		    error, CODE_INVALID,
+		    "unexpected '%s' after the host to probe; expected a colon and a port number",
+		    excerpt_of(rest).text);
 	if (*rest == '\0' && port == 0)
 		return error_set(error, CODE_INVALID,
 		                 "'%s' has no port; expected something like %s:8080",
@@ -95,11 +99,10 @@ static enum code take_url(const char *text, struct probe_question *question, str
 		(void)snprintf(place, sizeof place, "%.*s", (int)strcspn(text + begin, "/?#"),
 		               text + begin);
 		if (strchr(place, '@') != NULL)
-			return error_set(
-			    error, CODE_INVALID,
-			    "this URL has a user name or password, which every user of "
-			    "the host could read; use exec and a program that reads it "
-			    "from a file");
+			return error_set(error, CODE_INVALID,
+			                 "the probe's URL contains a user name or password, which "
+			                 "every user of the host could read; use an exec probe "
+			                 "with a program that reads the password from a file");
 		question->url = text;
 		return take_place(place, schemes[i].port, question, error);
 	}
@@ -125,7 +128,8 @@ static enum code take_match(const char *text, struct probe_question *question, s
 	question->match = text;
 	return *text != '\0' ? CODE_OK
 	                     : error_set(error, CODE_INVALID,
-	                                 "the text that the probe should match is empty");
+	                                 "the text after 'match' is empty; give the text that the "
+	                                 "HTTP response must contain");
 }
 
 static enum code take_name(const char *text, struct probe_question *question, struct error *error)
@@ -169,7 +173,8 @@ static enum code take_target(const char *text, struct probe_question *question, 
 	char address[ADDRESS_TEXT_BYTES + 1];
 	const size_t length = strcspn(text, "%");
 	if (question->targets.count == PING_TARGETS_MAX)
-		return error_set(error, CODE_TOO_LARGE, "there are more than %d addresses",
+		return error_set(error, CODE_TOO_LARGE,
+		                 "the ping probe has too many addresses; at most %d are allowed",
 		                 PING_TARGETS_MAX);
 	struct ping_target *target = &question->targets.items[question->targets.count++];
 	(void)snprintf(address, sizeof address, "%.*s", (int)length, text);
@@ -208,9 +213,10 @@ static enum code check_zones(const struct ping_targets *targets, struct error *e
 		if (!address_is_link_local(&target->address) || target->interface[0] != '\0')
 			continue;
 		ping_target_format(target, text);
-		return error_set(error, CODE_INVALID,
-		                 "%s is link-local; name its interface, as in %s%%eth0", text,
-		                 text);
+		return error_set(
+		    error, CODE_INVALID,
+		    "the address %s is link-local; add the interface to ping it on, as in %s%%eth0",
+		    text, text);
 	}
 	return CODE_OK;
 }
@@ -273,8 +279,8 @@ enum code probe_find(const char *word, enum probe_kind *kind, struct error *erro
 		return CODE_OK;
 	}
 	guess_sentence(&guess, sentence);
-	return error_set(error, CODE_NOT_FOUND, "unknown probe '%s'; %s", excerpt_of(word).text,
-	                 sentence);
+	return error_set(error, CODE_NOT_FOUND, "unknown kind of probe '%s'; %s",
+	                 excerpt_of(word).text, sentence);
 }
 
 static const char *next_word(const char *word)
@@ -313,10 +319,13 @@ enum code probe_read(const struct config_probe *probe, struct probe_question *qu
 		word = next_word(word);
 		const struct option *option = find_option(kind, word);
 		if (option == NULL || i + 1 == probe->words.word_count)
-			return error_set(error, CODE_INVALID, "'%s' is not understood; expected %s",
-			                 excerpt_of(word).text, kind->form);
+			return error_set(
+			    error, CODE_INVALID,
+			    "the probe option '%s' is unknown or has no value; expected %s",
+			    excerpt_of(word).text, kind->form);
 		if ((seen & 1U << (option - kind->options)) != 0)
-			return error_set(error, CODE_INVALID, "'%s' is set twice", option->word);
+			return error_set(error, CODE_INVALID, "the probe option '%s' is set twice",
+			                 option->word);
 		seen |= 1U << (option - kind->options);
 		word = next_word(word);
 		if (option->take(word, question, error) != CODE_OK)
@@ -346,7 +355,8 @@ enum code probe_parse(const char *text, struct config_probe *probe, struct error
 	if (code == CODE_OK && found.kind != PROBE_EXEC &&
 	    found.words.length + COMMAND_BYTES > CONFIG_COMMAND_BYTES)
 		code = error_set(error, CODE_TOO_LARGE,
-		                 "the probe is longer than %d characters; use exec and a script",
+		                 "the probe's definition is longer than %d characters; put the "
+		                 "check into a script, and use an exec probe",
 		                 CONFIG_COMMAND_BYTES - COMMAND_BYTES - 1);
 	if (code != CODE_OK)
 		return code;
@@ -497,15 +507,18 @@ static enum code add_probe(struct config *config, const struct config_probe *pro
 		count++;
 		if (other->kind == probe->kind && other->words.length == probe->words.length &&
 		    memcmp(other->words.words, probe->words.words, probe->words.length) == 0)
-			return error_set(error, CODE_INVALID, "this probe is listed twice");
+			return error_set(error, CODE_INVALID,
+			                 "the same probe is listed twice for this resource");
 	}
 	if (count == CONFIG_RESOURCE_PROBES_MAX)
 		return error_set(error, CODE_TOO_LARGE,
-		                 "there are more than %d probes for one resource",
+		                 "the resource has too many probes; at most %d are allowed",
 		                 CONFIG_RESOURCE_PROBES_MAX);
 	if (config->probe_count == CONFIG_PROBES_MAX)
-		return error_set(error, CODE_TOO_LARGE,
-		                 "there are more than %d probes in this file", CONFIG_PROBES_MAX);
+		return error_set(
+		    error, CODE_TOO_LARGE,
+		    "the configuration file has too many probes; at most %d are allowed in total",
+		    CONFIG_PROBES_MAX);
 	memcpy(&config->probes[config->probe_count++], probe, sizeof *probe);
 	return CODE_OK;
 }
@@ -527,7 +540,8 @@ enum code take_probe(const struct field *field, void *at, const char *text, stru
 const struct rule probe_rules[] = {
     {RULE_ERROR, lease_has_no_probe, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "probe_lease"}, {SECTION_RESOURCE, "probe"}},
-     .sentence = "{a} has probe_lease = yes, but no probe"},
+     .sentence =
+         "{a} has probe_lease = yes, but no probe; add the key 'probe', or remove probe_lease"},
     {RULE_ERROR, probes_are_too_slow, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "probe_interval"},
               {SECTION_RESOURCE, "probe_lease"},
@@ -545,26 +559,28 @@ const struct rule probe_rules[] = {
      .keys = {{SECTION_RESOURCE, "probe_rise"},
               {SECTION_RESOURCE, "probe_interval"},
               {SECTION_RESOURCE, "start_timeout"}},
-     .sentence = "{a} can never start: ready_delay, probe_delay and probe_rise add up to {x}, and "
-                 "the start_timeout is {y}"},
+     .sentence = "{a} can never start: the waits for ready_delay, probe_delay and probe_rise add "
+                 "up to {x}, but start_timeout is only {y}; raise start_timeout"},
     {RULE_ERROR, weight_has_no_probe, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "probe_weight"}, {SECTION_RESOURCE, "probe"}},
-     .sentence = "{a} has a probe_weight, but no probe"},
+     .sentence =
+         "{a} has a probe_weight, but no probe; add the key 'probe', or remove probe_weight"},
     {RULE_ERROR, weight_also_bars, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "probe_standby"}, {SECTION_RESOURCE, "probe_weight"}},
-     .sentence = "the probes of {a} either rank nodes (probe_weight) or bar them (probe_standby); "
-                 "remove one of the two keys"},
+     .sentence = "{a} sets both probe_weight (a failing probe lowers a node's rank) and "
+                 "probe_standby (it excludes the node); remove one of the two keys"},
     {RULE_ERROR, key_needs_start, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "probe_lease"},
               {SECTION_RESOURCE, "probe_delay"},
               {SECTION_RESOURCE, "probe_weight"}},
-     .sentence = "with {y}, the probes of {a} run whether or not it is up; remove {x}"},
+     .sentence = "{a} has {y}, so its probes run whether or not the resource is up, and the key "
+                 "{x} does not apply; remove that key"},
     {.sentence = NULL},
 };
 
 const struct rule probe_type_rules[] = {
     {RULE_ERROR, has_no_probe, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "type"}, {SECTION_RESOURCE, "probe"}},
-     .sentence = "{a} is of type probe, but has no probe"},
+     .sentence = "{a} is of type probe, but has no probe; add the key 'probe'"},
     {.sentence = NULL},
 };

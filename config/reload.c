@@ -33,8 +33,8 @@ bool cut_off_keeps_key(const struct config_member *before, const struct config_m
 bool cut_off_is(const struct config *before, const struct config *after, uint8_t member,
                 char why[CUT_OFF_WHY_BYTES])
 {
-	static const char reason[] = "members with the new file and with the old one would not "
-				     "hear each other";
+	static const char reason[] =
+	    "members that use the new file could not communicate with those that use the old one";
 	const char *name = after->setup.members[member].name;
 	const uint8_t was = setup_member_of(&before->setup, after->setup.members[member].id);
 	const struct config_member *now = &after->members[member];
@@ -46,18 +46,18 @@ bool cut_off_is(const struct config *before, const struct config *after, uint8_t
 	const struct config_member *then = &before->members[was];
 	if (then->port != now->port)
 		(void)snprintf(why, CUT_OFF_WHY_BYTES,
-		               "%s: its port changes from %u to %u, and %s: stop every member, "
-		               "copy the file to each, and start them",
+		               "the new file changes the port of member %s from %u to %u, so %s: "
+		               "stop every member, copy the file to each, and start them",
 		               name, then->port, now->port, reason);
 	else if (!keeps_address(then, now))
 		(void)snprintf(why, CUT_OFF_WHY_BYTES,
-		               "%s: it keeps none of its addresses, and %s: see CHANGE AN ADDRESS "
-		               "in failoverd-cookbook(7)",
+		               "the new file replaces all addresses of member %s, so %s: see "
+		               "CHANGE AN ADDRESS in failoverd-cookbook(7)",
 		               name, reason);
 	else if (!cut_off_keeps_key(then, now))
 		(void)snprintf(why, CUT_OFF_WHY_BYTES,
-		               "%s: it keeps none of its keys, and %s: `failoverd key rotate` "
-		               "replaces a key in steps",
+		               "the new file replaces all public keys of member %s, so %s: use "
+		               "`failoverd key rotate`, which replaces a key in steps",
 		               name, reason);
 	else
 		return false;
@@ -66,10 +66,11 @@ bool cut_off_is(const struct config *before, const struct config *after, uint8_t
 
 static bool describe_rename(const char *then, const char *now, char why[CUT_OFF_WHY_BYTES])
 {
-	(void)snprintf(why, CUT_OFF_WHY_BYTES,
-	               "%s is renamed to %s, and a member cannot keep its state or its vote under "
-	               "another name: see RENAME THE CLUSTER OR A MEMBER in failoverd-cookbook(7)",
-	               then, now);
+	(void)snprintf(
+	    why, CUT_OFF_WHY_BYTES,
+	    "the new file renames member %s to %s, but a member cannot keep its state or its vote "
+	    "under another name: see RENAME THE CLUSTER OR A MEMBER in failoverd-cookbook(7)",
+	    then, now);
 	return true;
 }
 
@@ -92,11 +93,10 @@ bool cut_off_loses_state(const struct config *before, const struct config *after
 		       describe_rename(self, setup->members[setup->self].name, why);
 	if (setup_member_of(setup, name_id(self)) != NO_MEMBER)
 		return false;
-	(void)snprintf(
-	    why, CUT_OFF_WHY_BYTES,
-	    "%s: the new file does not have this member: stop its daemon to remove it, or "
-	    "see RENAME THE CLUSTER OR A MEMBER in failoverd-cookbook(7)",
-	    self);
+	(void)snprintf(why, CUT_OFF_WHY_BYTES,
+	               "the new file no longer lists this member, %s: stop its daemon to remove "
+	               "it, or see RENAME THE CLUSTER OR A MEMBER in failoverd-cookbook(7)",
+	               self);
 	return true;
 }
 
@@ -113,18 +113,17 @@ bool cut_off_is_dropped(const struct config *before, const struct config *after,
 	if (stake.may_vote)
 		(void)snprintf(
 		    why, CUT_OFF_WHY_BYTES,
-		    "%s: the new file does not have this voter, whose vote is in use and "
-		    "would be lost: %s",
+		    "the new file no longer lists voter %s, whose vote is in use and would be "
+		    "lost: %s",
 		    name,
 		    before->setup.members[member].is_passive
-			? "remove it while a majority is reachable without it"
-			: "give it votes = 0 first, on every member");
+			? "remove the witness only while the other reachable voters are a majority"
+			: "first set votes = 0 for that voter, in the file of every member");
 	else if (stake.owns)
-		(void)snprintf(
-		    why, CUT_OFF_WHY_BYTES,
-		    "%s: the new file does not have this node, whose leases would expire: "
-		    "`failoverd drain %s` first",
-		    name, name);
+		(void)snprintf(why, CUT_OFF_WHY_BYTES,
+		               "the new file no longer lists node %s, which still owns roles and "
+		               "would lose them: `failoverd drain %s` first",
+		               name, name);
 	return stake.may_vote || stake.owns;
 }
 

@@ -27,7 +27,9 @@ enum code replicated_parse_driver(const char *text, char *driver, struct error *
 	const enum code code = value_agent(text, driver, error);
 	if (code == CODE_OK || value_is_absolute(text))
 		return code;
-	return error_set(error, code, "'%s' is not a driver, such as postgresql or /opt/bin/driver",
+	return error_set(error, code,
+	                 "'%s' is not the name or path of a replication driver, such as postgresql "
+	                 "or /opt/bin/driver",
 	                 excerpt_of(text).text);
 }
 
@@ -374,30 +376,35 @@ static bool exports_drbd_without_address(const struct subject *on, struct eviden
 const struct rule replicated_rules[] = {
     {RULE_ERROR, needs_more_than_it_keeps, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "min_copies"}, {SECTION_RESOURCE, "copies"}},
-     .sentence = "{a}: min_copies is more than copies; expected at most {x}"},
+     .sentence = "{a}: min_copies must not be greater than the key 'copies'; set min_copies to at "
+                 "most {x}"},
     {RULE_ERROR, cannot_make_writes_wait, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "min_copies"}, {SECTION_RESOURCE, "driver"}},
-     .sentence = "{a}: its driver is asynchronous, and cannot make writes wait for a replica; "
-                 "remove min_copies"},
+     .sentence = "{a}: the driver replicates asynchronously, and cannot make writes wait for a "
+                 "replica; remove min_copies"},
     {RULE_ERROR, has_unknown_parameter, .a = IN_RESOURCE, .keys = {{SECTION_RESOURCE, "driver"}},
-     .sentence = "{a}: its driver has no param.{x}; expected one of {y}"},
+     .sentence =
+         "{a}: param.{x} is not a parameter of this replication driver; expected one of {y}"},
     {RULE_ERROR, lag_cannot_be_measured, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "max_lag"}, {SECTION_RESOURCE, "status_interval"}},
      .sentence = "{a}: max_lag must be more than twice status_interval, or every replica would "
                  "seem to lag; expected more than {x}"},
     {RULE_ERROR, is_in_several_roles, .a = IN_RESOURCE,
      .keys = {{SECTION_ROLE, "resources"}, {SECTION_RESOURCE, "type"}},
-     .sentence = "{a} is in the roles {x}, but can have only one primary; list it in one role, and "
-                 "let the others follow that role by the key 'with'"},
+     .sentence = "{a} is listed in several roles ({x}), but can have only one primary; list it in "
+                 "one role, and keep the other roles on the same node with the key 'with'"},
     {RULE_ERROR, is_second, .a = IN_ROLE, .b = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "type"}, {SECTION_ROLE, "resources"}},
-     .sentence = "{b}: {a} already has the replicated resource '{x}'; give each a role of its own"},
+     .sentence = "{b}: {a} already has the replicated resource '{x}', and a role can have only "
+                 "one; put each into a role of its own"},
     {RULE_ERROR, is_optional, .a = IN_ROLE, .b = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "critical"}, {SECTION_ROLE, "resources"}},
-     .sentence = "{b} must be critical in {a}, or no other copy would replace a failed primary"},
+     .sentence = "{b} is replicated, and must be critical in {a}: otherwise the role would not "
+                 "fail over to a replica when the primary fails"},
     {RULE_ERROR, has_too_many_nodes, .a = IN_ROLE, .b = IN_RESOURCE,
      .keys = {{SECTION_ROLE, "nodes"}, {SECTION_ROLE, "resources"}},
-     .sentence = "{b} has a copy on each node of {a}; name at most {x} in its key 'nodes'"},
+     .sentence = "{b} keeps a copy of its data on each node of {a}, and at most {x} copies are "
+                 "supported; list fewer nodes in the role's key 'nodes'"},
     {RULE_ERROR, has_too_few_nodes, .a = IN_ROLE, .b = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "min_copies"},
               {SECTION_ROLE, "nodes"},
@@ -411,7 +418,7 @@ const struct rule replicated_rules[] = {
     {RULE_ERROR, has_too_many_resources, .a = IN_ROLE, .b = IN_RESOURCE,
      .keys = {{SECTION_ROLE, "resources"}},
      .sentence = "{b} is replicated, so {a} can have at most {x} resources and addresses; move "
-                 "some to a role that follows it by the key 'with'"},
+                 "some to a second role, and keep that role on the same node with the key 'with'"},
     {RULE_ERROR, is_one_role_too_many, .a = IN_ROLE, .b = IN_RESOURCE,
      .keys = {{SECTION_ROLE, "resources"}},
      .sentence = "{b}: at most {x} roles can have a replicated resource"},
@@ -425,11 +432,12 @@ const struct rule replicated_rules[] = {
                  "list '{x}' first"},
     {RULE_WARNING, follows_another, .a = IN_ROLE, .b = IN_RESOURCE,
      .keys = {{SECTION_ROLE, "with"}, {SECTION_ROLE, "resources"}},
-     .sentence = "{a} cannot run whenever role '{x}' is on a node whose copy of {b} is not in "
-                 "sync; set the key 'with' in '{x}' instead"},
+     .sentence = "{a} cannot run while role '{x}' is on a node whose copy of {b} is not in sync; "
+                 "reverse the dependency: set the key 'with' in role '{x}' instead"},
     {RULE_WARNING, exports_drbd_without_address, .a = IN_ROLE, .b = IN_RESOURCE,
      .keys = {{SECTION_ROLE, "resources"}},
-     .sentence = "{a}: the NFS server '{x}' may acknowledge writes that {b} has lost when the "
-                 "lease expires; add a resource of type vip, and let clients use only that"},
+     .sentence =
+         "{a}: when the lease expires, the NFS server '{x}' may acknowledge writes that {b} has "
+         "not stored; add a resource of type vip, and let clients use only that address"},
     {.sentence = NULL},
 };

@@ -29,9 +29,10 @@ enum code take_other_role(const struct field *field, void *at, const char *text,
 			continue;
 		if (r == field->index)
 			return error_set(error, CODE_INVALID,
-			                 "'%s' is this role itself; expected another role", text);
+			                 "role '%s' cannot refer to itself; expected another role",
+			                 text);
 		if (set_has(*roles, r))
-			return error_set(error, CODE_INVALID, "'%s' is listed twice", text);
+			return error_set(error, CODE_INVALID, "role '%s' is listed twice", text);
 		*roles |= UINT64_C(1) << r;
 		return CODE_OK;
 	}
@@ -318,14 +319,15 @@ static bool hook_is_missing(const struct subject *on, struct evidence *evidence)
  * would learn the wrong port. */
 static void note_unsilenced(const struct config *config, uint8_t role, struct evidence *evidence)
 {
-	char text[NAME_BYTES + 64];
+	char text[NAME_BYTES + 128];
 	for (uint8_t i = 0; i < config->roles[role].resource_count; i++) {
 		const struct config_resource *resource =
 		    &config->resources[config->roles[role].resources[i]];
 		if ((type_is_address(resource) && !resource->mac_is_virtual) ||
 		    type_at(resource->type)->is_inert || resource->everywhere)
 			continue;
-		snprintf(text, sizeof text, "the packet gate does not silence %s'%s'",
+		snprintf(text, sizeof text,
+		         "the kernel's packet gate cannot block the traffic of %sresource '%s'",
 		         type_is_address(resource) ? "the virtual MAC address of " : "",
 		         resource->name);
 		evidence_add(evidence, 'x', text);
@@ -340,12 +342,15 @@ static bool gate_is_not_enough(const struct subject *on, struct evidence *eviden
 	if (!config->setup.roles[role].is_gated)
 		return false;
 	if (config->gate == USE_OFF)
-		evidence_add(evidence, 'x', "[cluster] has gate = off");
-	else if (config->setup.roles[role].fences)
 		evidence_add(evidence, 'x',
-		             "with fence = before-takeover a takeover waits for fencing");
+		             "the packet gate is disabled by gate = off in [cluster]");
+	else if (config->setup.roles[role].fences)
+		evidence_add(
+		    evidence, 'x',
+		    "the role has fence = before-takeover, so a takeover must wait for fencing");
 	else if (hook_limit(config, role).ns > 0)
-		evidence_add(evidence, 'x', "the packet gate does not stop the role's hook");
+		evidence_add(evidence, 'x',
+		             "the role has a hook, and the packet gate cannot stop a hook command");
 	else
 		note_unsilenced(config, role, evidence);
 	return *evidence->text[0] != '\0';
@@ -386,7 +391,7 @@ enum code take_role_node(const struct field *field, void *at, const char *text, 
 			                 "'%s' is a witness, which only votes; expected a node",
 			                 text);
 		if (memchr(role->nodes, i, role->node_count) != NULL)
-			return error_set(error, CODE_INVALID, "'%s' is listed twice", text);
+			return error_set(error, CODE_INVALID, "node '%s' is listed twice", text);
 		role->nodes[role->node_count++] = i;
 		return CODE_OK;
 	}
@@ -422,7 +427,8 @@ enum code take_role_resource(const struct field *field, void *at, const char *te
 		if (strcmp(config->resources[i].name, text) != 0)
 			continue;
 		if (memchr(role->resources, i, role->resource_count) != NULL)
-			return error_set(error, CODE_INVALID, "'%s' is listed twice", text);
+			return error_set(error, CODE_INVALID, "resource '%s' is listed twice",
+			                 text);
 		if (role->resource_count == CONFIG_ROLE_RESOURCES_MAX)
 			return value_too_many(CONFIG_ROLE_RESOURCES_MAX, "resources in one role",
 			                      error);
@@ -513,9 +519,10 @@ static enum code add(struct config_resource *resource, uint8_t index, const char
                      struct error *error)
 {
 	if (memchr(resource->needs, index, resource->need_count) != NULL)
-		return error_set(error, CODE_INVALID, "'%s' is listed twice", text);
+		return error_set(error, CODE_INVALID, "resource '%s' is listed twice", text);
 	if (resource->need_count == CONFIG_ROLE_RESOURCES_MAX)
-		return error_set(error, CODE_TOO_LARGE, "there are more than %d resources",
+		return error_set(error, CODE_TOO_LARGE,
+		                 "too many resources are listed; at most %d are allowed",
 		                 CONFIG_ROLE_RESOURCES_MAX);
 	resource->needs[resource->need_count++] = index;
 	return CODE_OK;
@@ -644,9 +651,10 @@ static bool needs_are_impossible(const struct subject *on, struct evidence *evid
 		                 ? foreign
 		                 : name_at(config, role, find_opposite(config, on->a->index, i)));
 		evidence_add(evidence, 'z',
-		             foreign != NULL ? "which is not one of its resources"
-		                             : "which needs it in turn; a resource without the key "
-		                               "'needs' needs all that precede it");
+		             foreign != NULL
+		                 ? "which is not listed in that role"
+		                 : "which in turn needs the first; a resource without the key "
+		                   "'needs' needs all resources listed before it");
 		return true;
 	}
 	return false;
@@ -654,53 +662,57 @@ static bool needs_are_impossible(const struct subject *on, struct evidence *evid
 
 const struct rule role_rules[] = {
     {RULE_ERROR, role_ids_are_shared, .a = IN_ROLE, .b = IN_ROLE,
-     .sentence = "the names of {a} and {b} have the same hash; rename one of them"},
+     .sentence = "the names of {a} and {b} happen to have the same hash, so failoverd cannot tell "
+                 "the roles apart; rename one of them"},
     {RULE_ERROR, role_needs_itself, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "with"}, {SECTION_ROLE, "after"}, {SECTION_ROLE, "with_replica"}},
-     .sentence =
-         "{a} needs itself, by way of {x}; remove a with, with_replica or after from this cycle"},
+     .sentence = "{a} depends on itself through other roles ({x}); remove one of the keys with, "
+                 "with_replica or after to break the cycle"},
     {RULE_ERROR, roles_follow_and_exclude, .a = IN_ROLE, .b = IN_ROLE,
      .keys = {{SECTION_ROLE, "never_with"}, {SECTION_ROLE, "with"}},
-     .sentence = "{a} and {b} must never share a node, but both must run on the node of '{x}'; "
-                 "remove with or never_with"},
+     .sentence = "{a} and {b} must never share a node, but both must run on the node of role "
+                 "'{x}'; remove with or never_with"},
     {RULE_ERROR, role_cannot_follow, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "with"}, {SECTION_ROLE, "nodes"}},
-     .sentence = "{a} runs only with '{x}', but shares no node with that role; expected {y}"},
+     .sentence = "{a} must run on the same node as role '{x}', but the two roles have no node in "
+                 "common; add one of these to the key 'nodes': {y}"},
     {RULE_ERROR, source_has_no_data, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "with_replica"}, {SECTION_ROLE, "resources"}},
-     .sentence = "{a} runs with a replica of '{x}', which has no replicated resource"},
+     .sentence = "{a} has with_replica = {x}, but that role has no replicated resource"},
     {RULE_ERROR, reader_is_bound, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "with_replica"}, {SECTION_ROLE, "with"}, {SECTION_ROLE, "resources"}},
-     .sentence = "{a} runs with a replica of '{x}', so it cannot have {y}"},
+     .sentence = "{a} has with_replica = {x}, so it cannot also have {y}"},
     {RULE_ERROR, reader_has_no_copy, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "with_replica"}, {SECTION_ROLE, "nodes"}},
-     .sentence =
-         "{a} runs with a replica of '{x}', but shares no node with that role; expected {y}"},
+     .sentence = "{a} must run on a node with a replica of role '{x}', but the two roles have no "
+                 "node in common; add one of these to the key 'nodes': {y}"},
     {RULE_ERROR, reader_repels_source, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "with_replica"},
               {SECTION_ROLE, "never_with"},
               {SECTION_ROLE, "avoid"}},
-     .sentence = "{a} runs with a replica of '{x}', and would keep that replica from taking over; "
-                 "remove never_with or avoid"},
+     .sentence = "{a} runs beside a replica of role '{x}', but also keeps that role off its node, "
+                 "so the replica could not take over; remove never_with or avoid"},
     {RULE_ERROR, reader_outranks_source, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "with_replica"},
               {SECTION_ROLE, "priority"},
               {SECTION_NODE, "capacity"}},
-     .sentence = "{a} runs with a replica of '{x}', and must give way to that role; give '{x}' a "
-                 "higher priority"},
+     .sentence = "{a} has with_replica = {x}, and must give way to that role when a node lacks "
+                 "capacity for both; give role '{x}' a higher priority"},
     {RULE_ERROR, role_has_no_home, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "failback"}, {SECTION_ROLE, "nodes"}},
      .sentence = "{a} has failback, but prefers no node; add the key 'nodes', with the preferred "
                  "node first"},
     {RULE_ERROR, role_outranks_leader, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "priority"}, {SECTION_ROLE, "with"}},
-     .sentence = "{a} runs only with '{x}', and has a higher priority; expected at most {y}"},
+     .sentence = "{a} must run on the same node as role '{x}', so it cannot have a higher priority "
+                 "than that role; set priority to at most {y}"},
     {RULE_ERROR, role_fits_nowhere, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "load"}, {SECTION_ROLE, "nodes"}, {SECTION_NODE, "capacity"}},
-     .sentence = "{a} has a load of {x}, but none of its nodes has a capacity above {y}"},
+     .sentence =
+         "{a} can never run: it has a load of {x}, but none of its nodes has a capacity above {y}"},
     {RULE_ERROR, needs_are_impossible, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "resources"}, {SECTION_RESOURCE, "needs"}},
-     .sentence = "in {a}, '{x}' needs '{y}', {z}"},
+     .sentence = "in {a}, resource '{x}' needs resource '{y}', {z}"},
     {RULE_ERROR, hook_is_missing, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "hook_timeout"}, {SECTION_ROLE, "hook"}, {SECTION_CLUSTER, "hook"}},
      .sentence = "{a} has hook_timeout, but no hook; set hook here or in [cluster]"},
@@ -710,27 +722,30 @@ const struct rule role_rules[] = {
               {SECTION_RESOURCE, "type"}},
      .sentence = "{a} cannot have release_mode = gate: {x}"},
     {RULE_WARNING, node_is_single, .a = IN_ROLE, .keys = {{SECTION_ROLE, "nodes"}},
-     .sentence = "{a} has only the node '{x}'; it cannot fail over"},
+     .sentence = "{a} can run only on node '{x}', so it cannot fail over"},
     {RULE_WARNING, role_is_held, .a = IN_ROLE, .keys = {{SECTION_ROLE, "no_quorum"}},
      .sentence = "{a} has no_quorum = hold: after a partition two nodes may run it at the same "
                  "time"},
     {RULE_WARNING, role_never_returns, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "failback_between"}, {SECTION_ROLE, "failback"}},
-     .sentence = "{a} has failback_between, but no key 'failback', so it never returns"},
+     .sentence = "{a} has failback_between, but no key 'failback', so the role never returns to "
+                 "its preferred node"},
     {RULE_WARNING, role_waits_for_nothing, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "after_timeout"}, {SECTION_ROLE, "after"}},
-     .sentence = "{a} has after_timeout, but no key 'after', so it waits for nothing"},
+     .sentence = "{a} has after_timeout, but no key 'after', so the timeout has no effect"},
     {RULE_WARNING, role_influences_nothing, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "influence"}, {SECTION_ROLE, "with"}},
-     .sentence = "{a} has influence = no, but no key 'with', so the key has no effect"},
+     .sentence = "{a} has influence = no, which has no effect without the key 'with'"},
     {RULE_WARNING, role_cannot_follow_everywhere, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "nodes"}, {SECTION_ROLE, "with"}},
-     .sentence = "{a} cannot run whenever role '{x}' is on {y}, which is not among its nodes"},
+     .sentence = "{a} must run on the same node as role '{x}', and so stays down while that role "
+                 "is on a node that is missing from its key 'nodes': {y}"},
     {RULE_WARNING, roles_exclude_each_other, .a = IN_ROLE, .b = IN_ROLE,
      .keys = {{SECTION_ROLE, "never_with"}, {SECTION_ROLE, "nodes"}},
      .sentence = "{a} and {b} never run at the same time: '{x}' is the only node of both, and "
                  "never_with keeps them apart"},
     {RULE_WARNING | RULE_COUNTS, resource_is_unlisted, .a = IN_RESOURCE,
-     .keys = {{SECTION_ROLE, "resources"}}, .sentence = "{a} is in no role; nothing will start it"},
+     .keys = {{SECTION_ROLE, "resources"}},
+     .sentence = "{a} is not listed in any role, so it will never be started"},
     {.sentence = NULL},
 };

@@ -117,7 +117,8 @@ static bool read_mark(const char *word, void *at)
 enum { OF_ROUTE = 1, OF_RULE = 2, OF_BOTH = 3, OF_HOP = 4 };
 
 static const char A_NETWORK[] = "a network", AN_ADDRESS[] = "an address", A_NUMBER[] = "a number",
-		  A_DEVICE[] = "an interface name", A_TABLE[] = "the number or name of a table";
+		  A_DEVICE[] = "an interface name",
+		  A_TABLE[] = "the number or name of a routing table";
 
 static const struct keyword {
 	const char *word;
@@ -136,7 +137,8 @@ static const struct keyword {
     {"src", OF_ROUTE, offsetof(struct route_entry, source), read_address, AN_ADDRESS, 0},
     {"dev", OF_ROUTE, offsetof(struct route_entry, device), read_device, A_DEVICE, 0},
     {"mtu", OF_ROUTE, offsetof(struct route_entry, mtu), read_number, A_NUMBER, 0},
-    {"scope", OF_ROUTE, offsetof(struct route_entry, scope), read_scope, "global, link or host", 0},
+    {"scope", OF_ROUTE, offsetof(struct route_entry, scope), read_scope,
+     "a route scope (global, link or host)", 0},
     {"via", OF_HOP, offsetof(struct route_hop, gateway), read_address, AN_ADDRESS, 0},
     {"dev", OF_HOP, offsetof(struct route_hop, device), read_device, A_DEVICE, 0},
     {"weight", OF_HOP, offsetof(struct route_hop, weight), read_weight, "1 to 256", 0},
@@ -208,16 +210,19 @@ static enum code read_keyword(struct reader *reader, struct route_entry *entry, 
 		return CODE_OK;
 	}
 	if (keyword == NULL)
-		return error_set(error, CODE_INVALID,
-		                 "'%s' is not understood; see failoverd-resource-route(5)",
-		                 excerpt_of(reader->word).text);
+		return error_set(
+		    error, CODE_INVALID,
+		    "unexpected word '%s' in the route or rule; see failoverd-resource-route(5)",
+		    excerpt_of(reader->word).text);
 	const size_t offset =
 	    keyword->offset +
 	    (entry->hop_count == 0
 	         ? 0
 	         : (size_t)((char *)&entry->hops[entry->hop_count - 1] - (char *)entry));
 	if (reader->is_set[offset])
-		return error_set(error, CODE_INVALID, "'%s' repeats an earlier setting",
+		return error_set(error, CODE_INVALID,
+		                 "the keyword '%s' repeats or contradicts an earlier keyword of "
+		                 "the route or rule",
 		                 keyword->word);
 	reader->is_set[offset] = true;
 	void *at = (char *)entry + offset;
@@ -236,7 +241,9 @@ static enum code find_family(struct route_entry *entry, struct error *error)
 	for (size_t i = 0; i < sizeof all / sizeof all[0]; i++) {
 		const uint8_t family = all[i]->address.family;
 		if (family != 0 && entry->family != 0 && family != entry->family)
-			return error_set(error, CODE_INVALID, "IPv4 and IPv6 cannot be mixed");
+			return error_set(
+			    error, CODE_INVALID,
+			    "IPv4 and IPv6 addresses cannot be mixed in one route or rule");
 		if (family != 0)
 			entry->family = family;
 	}
@@ -246,9 +253,10 @@ static enum code find_family(struct route_entry *entry, struct error *error)
 	for (unsigned i = 0; i < entry->hop_count; i++)
 		if (entry->family == ADDRESS_IPV6 ||
 		    entry->hops[i].gateway.address.family == ADDRESS_IPV6)
-			return error_set(error, CODE_INVALID,
-			                 "'nexthop' needs IPv4; give each IPv6 gateway a resource, "
-			                 "with the same metric");
+			return error_set(
+			    error, CODE_INVALID,
+			    "'nexthop' works only with IPv4; for IPv6, define one route resource "
+			    "for each gateway, all with the same metric");
 	return CODE_OK;
 }
 
@@ -256,10 +264,11 @@ static const char *find_gap_of_hops(const struct route_entry *entry)
 {
 	if (entry->action != ROUTE_UNICAST || entry->gateway.address.family != 0 ||
 	    entry->device[0] != '\0' || entry->is_on_link)
-		return "no 'via', 'dev', 'onlink' or type before 'nexthop'";
+		return "no 'via', 'dev', 'onlink' or route type before the first 'nexthop'";
 	for (unsigned i = 0; i < entry->hop_count; i++)
 		if (entry->hops[i].gateway.address.family == 0 && entry->hops[i].device[0] == '\0')
-			return "'via' or 'dev' after each 'nexthop'";
+			return "a gateway ('via') or an interface ('dev') after each 'nexthop' of "
+			       "the route";
 	return NULL;
 }
 
@@ -269,11 +278,11 @@ static const char *find_gap(const struct reader *reader, const struct route_entr
 	const bool is_forwarded = entry->action == ROUTE_UNICAST || entry->action == ROUTE_LOCAL;
 	const bool has_next_hop = entry->gateway.address.family != 0 || entry->device[0] != '\0';
 	if (entry->is_rule && !reader->is_set[offsetof(struct route_entry, priority)])
-		return "a priority, such as 'priority 100'";
+		return "a priority for the routing rule, such as 'priority 100'";
 	if (entry->is_rule)
 		return NULL;
 	if (!reader->is_set[offsetof(struct route_entry, to)])
-		return "a destination, such as default or 10.1.0.0/16";
+		return "a destination for the route, such as default or 10.1.0.0/16";
 	if (entry->hop_count > 0)
 		return find_gap_of_hops(entry);
 	if (is_forwarded != has_next_hop)
@@ -376,6 +385,7 @@ static bool routes_are_the_same(const struct subject *on, struct evidence *evide
 const struct rule route_rules[] = {
     {RULE_ERROR, routes_are_the_same, .a = IN_RESOURCE, .b = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "rule"}, {SECTION_RESOURCE, "route"}},
-     .sentence = "{a} and {b} are the same route or rule; list one resource in both roles"},
+     .sentence = "{a} and {b} define the same route or rule; keep one of the resources, and list "
+                 "it in each role that needs it"},
     {.sentence = NULL},
 };

@@ -70,12 +70,13 @@ enum code unit_parse(const char *text, char unit[CONFIG_UNIT_BYTES], struct erro
 	if (length == 0 || (!is_of_systemd && !is_windows_name(text)) || text[0] == '-' ||
 	    text[0] == '@')
 		return error_set(error, CODE_INVALID,
-		                 "'%s' is not a unit name, such as nginx.service",
+		                 "'%s' is not the name of a systemd unit or Windows service, such "
+		                 "as nginx.service",
 		                 excerpt_of(text).text);
 	if (is_of_other_kind(text))
 		return error_set(error, CODE_INVALID,
-		                 "'%s' is not a service; for other units, use type = script and "
-		                 "systemctl",
+		                 "the systemd unit '%s' is not a .service unit; for other kinds of "
+		                 "unit, use type = script and systemctl",
 		                 excerpt_of(text).text);
 	const int written = snprintf(found, sizeof found, "%s%s", text,
 	                             is_of_systemd && !ends_in(text, SERVICE) ? SERVICE : "");
@@ -85,12 +86,14 @@ enum code unit_parse(const char *text, char unit[CONFIG_UNIT_BYTES], struct erro
 		                 excerpt_of(text).text, length, sizeof found - sizeof SERVICE);
 	if (ends_in(found, "@.service"))
 		return error_set(error, CODE_INVALID,
-		                 "'%s' is a template; add the instance after the @, as in "
-		                 "postgresql@15-main",
+		                 "'%s' is a systemd template unit; add the instance name after the "
+		                 "@, as in postgresql@15-main",
 		                 excerpt_of(text).text);
 	if (strcmp(found, "failoverd.service") == 0)
-		return error_set(error, CODE_INVALID, "'%s' is this daemon itself",
-		                 excerpt_of(text).text);
+		return error_set(
+		    error, CODE_INVALID,
+		    "'%s' is failoverd's own service, which cannot be used as a resource",
+		    excerpt_of(text).text);
 	memcpy(unit, found, strlen(found) + 1);
 	return CODE_OK;
 }
@@ -103,10 +106,10 @@ enum code unit_parse_parameters(const char *text, struct command *words, struct 
 	if (code != CODE_OK)
 		return code;
 	if (found.length > PARAMETERS_BYTES || found.word_count > PARAMETERS_MAX)
-		return error_set(
-		    error, CODE_TOO_LARGE,
-		    "at most %d words of %d bytes in all are allowed as start parameters",
-		    PARAMETERS_MAX, PARAMETERS_BYTES);
+		return error_set(error, CODE_TOO_LARGE,
+		                 "the service's start parameters are too long; at most %d words "
+		                 "and %d bytes in total are allowed",
+		                 PARAMETERS_MAX, PARAMETERS_BYTES);
 	*words = found;
 	return CODE_OK;
 }

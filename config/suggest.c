@@ -113,13 +113,13 @@ void guess_sentence(const struct guess *guess, char out[GUESS_SENTENCE_BYTES])
 	else if (*guess->list != '\0')
 		snprintf(out, GUESS_SENTENCE_BYTES, "expected one of %s", guess->list);
 	else
-		snprintf(out, GUESS_SENTENCE_BYTES, "none is defined");
+		snprintf(out, GUESS_SENTENCE_BYTES, "the file defines none");
 }
 
 enum code guess_refuse_section(const struct guess *guess, const char *what, struct error *error)
 {
 	char sentence[GUESS_SENTENCE_BYTES];
 	guess_sentence(guess, sentence);
-	return error_set(error, CODE_INVALID, "there is no [%s %s]; %s", what,
+	return error_set(error, CODE_INVALID, "the file has no section [%s %s]; %s", what,
 	                 excerpt_of(guess->word).text, sentence);
 }

@@ -84,17 +84,20 @@ enum code value_span(const char *text, struct span *span, struct error *error)
 		return CODE_OK;
 	}
 	if (*word == '\0')
-		return error_set(error, CODE_INVALID, "'%s' has no unit; write %sms, %ss or %sm",
+		return error_set(error, CODE_INVALID,
+		                 "the duration '%s' has no unit; write %sms, %ss or %sm",
 		                 found.text, found.text, found.text, found.text);
 	if (*word == '.' || *word == ',')
-		return error_set(error, CODE_INVALID,
-		                 "'%s' is not a whole number; use a smaller unit, such as 1500ms",
-		                 found.text);
+		return error_set(
+		    error, CODE_INVALID,
+		    "the duration '%s' is not a whole number; use a smaller unit, such as 1500ms",
+		    found.text);
 	const struct unit *unit = unit_of(word);
 	if (unit == NULL)
-		return error_set(error, CODE_INVALID,
-		                 "'%s' has no known unit; expected us, ms, s, m, min or h",
-		                 found.text);
+		return error_set(
+		    error, CODE_INVALID,
+		    "the duration '%s' has an unknown unit; expected us, ms, s, m, min or h",
+		    found.text);
 	const int64_t longest = unit_of("h")->ns * SPAN_HOURS_MAX;
 	if (length > SPAN_DIGITS_MAX || number_of(text, length) > longest / unit->ns)
 		return error_set(error, CODE_INVALID,
@@ -145,9 +148,10 @@ static enum code copy(char *out, size_t size, const char *text, const char *what
 {
 	size_t length = strlen(text);
 	if (length >= size)
-		return error_set(error, CODE_TOO_LARGE,
-		                 "'%s' has %zu characters; a %s has at most %zu",
-		                 excerpt_of(text).text, length, what, size - 1);
+		return error_set(
+		    error, CODE_TOO_LARGE,
+		    "'%s' is too long: it has %zu characters, and a %s can have at most %zu",
+		    excerpt_of(text).text, length, what, size - 1);
 	memcpy(out, text, length + 1);
 	return CODE_OK;
 }
@@ -155,11 +159,10 @@ static enum code copy(char *out, size_t size, const char *text, const char *what
 enum code value_identifier(const char *text, char name[NAME_BYTES], struct error *error)
 {
 	if (!is_word(text, "", "-_.@"))
-		return error_set(
-		    error, CODE_INVALID,
-		    "'%s' is not a name; expected letters, digits, '-', '_', '.' or '@', "
-		    "beginning with a letter or digit",
-		    excerpt_of(text).text);
+		return error_set(error, CODE_INVALID,
+		                 "'%s' is not a valid name; expected letters, digits, '-', '_', "
+		                 "'.' or '@', beginning with a letter or digit",
+		                 excerpt_of(text).text);
 	return copy(name, NAME_BYTES, text, "name", error);
 }
 
@@ -196,8 +199,10 @@ enum code value_unquoted(const char *text, struct error *error)
 {
 	if (text[0] != '"' && text[0] != '\'')
 		return CODE_OK;
-	return error_set(error, CODE_INVALID, "write %s without quotes, even if it contains blanks",
-	                 excerpt_of(text).text);
+	return error_set(
+	    error, CODE_INVALID,
+	    "remove the quotes from the value %s; none are needed, even if it contains blanks",
+	    excerpt_of(text).text);
 }
 
 enum code value_path(const char *text, char path[CONFIG_PATH_BYTES], struct error *error)
@@ -215,10 +220,10 @@ enum code value_path(const char *text, char path[CONFIG_PATH_BYTES], struct erro
 enum code value_agent(const char *text, char agent[CONFIG_PATH_BYTES], struct error *error)
 {
 	if (!value_is_absolute(text) && !is_word(text, "_", "-_."))
-		return error_set(
-		    error, CODE_INVALID,
-		    "'%s' is not a program, such as fence_ipmilan or /opt/bin/power-off",
-		    excerpt_of(text).text);
+		return error_set(error, CODE_INVALID,
+		                 "'%s' is neither a program name nor an absolute path, such as "
+		                 "fence_ipmilan or /opt/bin/power-off",
+		                 excerpt_of(text).text);
 	return copy(agent, CONFIG_PATH_BYTES, text, "path", error);
 }
 
@@ -238,15 +243,17 @@ enum code value_times(const char *text, uint8_t *times, struct span *window, str
 		    excerpt_of(text).text);
 	int64_t count = length <= 3 ? number_of(text, length) : 0;
 	if (count < 1 || count > CONFIG_TIMES_MAX)
-		return error_set(error, CODE_INVALID,
-		                 "'%s' must allow 1 to %d per period, or be none",
-		                 excerpt_of(text).text, CONFIG_TIMES_MAX);
+		return error_set(
+		    error, CODE_INVALID,
+		    "the count in the limit '%s' must be from 1 to %d; or set the limit to none",
+		    excerpt_of(text).text, CONFIG_TIMES_MAX);
 	struct span within;
 	enum code code = value_span(text + length + 1, &within, error);
 	if (code != CODE_OK)
 		return code;
 	if (within.ns < span_ms(1000).ns || within.ns > span_ms(3600 * 1000).ns * WINDOW_HOURS_MAX)
-		return error_set(error, CODE_INVALID, "'%s' must have a period of 1s to %dh",
+		return error_set(error, CODE_INVALID,
+		                 "the period after the / in the limit '%s' must be from 1s to %dh",
 		                 excerpt_of(text).text, WINDOW_HOURS_MAX);
 	*times = (uint8_t)count;
 	*window = within;
@@ -296,7 +303,8 @@ enum code value_dscp(const char *text, uint8_t *dscp, struct error *error)
 
 enum code value_too_many(size_t limit, const char *what, struct error *error)
 {
-	return error_set(error, CODE_TOO_LARGE, "there are more than %zu %s", limit, what);
+	return error_set(error, CODE_TOO_LARGE, "the list is too long; it can have at most %zu %s",
+	                 limit, what);
 }
 
 /* Addresses, networks and public keys. Host names are never resolved: a cluster that needs DNS to
@@ -321,14 +329,18 @@ static const char *unusable(const struct address *address)
 	static const uint8_t mapped[12] = {[10] = 0xff, [11] = 0xff};
 	const uint8_t *bytes = address->bytes;
 	if (starts_with(address, zeros, sizeof zeros))
-		return "is the wildcard address";
+		return "is the wildcard address, not the address of one host";
 	if (address->family == ADDRESS_IPV4) {
 		if (bytes[0] >= 224)
-			return bytes[0] < 240 ? "is a multicast address" : "is a reserved address";
-		return bytes[0] == 0 ? "is a reserved address" : NULL;
+			return bytes[0] < 240
+			           ? "is a multicast address, which cannot be assigned to a host"
+			           : "is a reserved IP address, which cannot be assigned to a host";
+		return bytes[0] == 0
+		           ? "is a reserved IP address, which cannot be assigned to a host"
+		           : NULL;
 	}
 	if (bytes[0] == 0xff)
-		return "is a multicast address";
+		return "is a multicast address, which cannot be assigned to a host";
 	if (starts_with(address, mapped, sizeof mapped))
 		return "is an IPv4-mapped address; write it as IPv4";
 	return NULL;
@@ -340,7 +352,8 @@ static const char *needs_interface(const struct address *address)
 {
 	return address->family == ADDRESS_IPV6 && address->bytes[0] == 0xfe &&
 	               (address->bytes[1] & 0xc0) == 0x80
-	           ? "is a link-local address, which can be a different host on each interface"
+	           ? "is a link-local address, which is ambiguous without an interface; use a "
+	             "routable address"
 	           : NULL;
 }
 
@@ -398,7 +411,8 @@ static const char *unowned(const struct address *address, uint8_t prefix)
 		return "is a loopback address, which only its own host can reach";
 	if (address->family == ADDRESS_IPV6)
 		return is_routers_anycast(address, prefix)
-		           ? "is the anycast address of the routers of its network"
+		           ? "is the subnet-router anycast address of its network, which cannot be "
+		             "assigned to a host"
 		           : NULL;
 	if (prefix > BITS_V4 - 2)
 		return NULL;
@@ -407,8 +421,10 @@ static const char *unowned(const struct address *address, uint8_t prefix)
 		bits = bits << 8 | address->bytes[i];
 	uint32_t hosts = UINT32_MAX >> prefix;
 	if ((bits & hosts) == 0)
-		return "is the network itself, not an address in it";
-	return (bits & hosts) == hosts ? "is the broadcast address of its network" : NULL;
+		return "is the network address of its subnet, which cannot be assigned to a host";
+	return (bits & hosts) == hosts
+	           ? "is the broadcast address of its subnet, which cannot be assigned to a host"
+	           : NULL;
 }
 
 enum code value_network(const char *text, struct address *address, uint8_t *prefix,
@@ -454,27 +470,27 @@ enum code value_key(const char *text, struct public_key *key, struct error *erro
 	size_t length = strlen(text);
 	if (length == SECRET_CHARACTERS)
 		return error_set(error, CODE_INVALID,
-		                 "this has the length of a secret key, which does not belong in a "
-		                 "shared file; expected the public key");
+		                 "the value has the length of a secret key, which does not belong "
+		                 "in the shared configuration file; expected the public key");
 	if (length != KEY_CHARACTERS)
 		return error_set(error, CODE_INVALID,
-		                 "a public key cannot have %zu characters; expected the %d that "
-		                 "`failoverd keygen` prints",
+		                 "the public key has %zu characters; expected the %d characters "
+		                 "that `failoverd keygen` prints",
 		                 length, KEY_CHARACTERS);
 	int failed = sodium_base642bin(found.bytes, sizeof found.bytes, text, length, NULL,
 	                               &decoded, NULL, sodium_base64_VARIANT_ORIGINAL);
 	if (failed != 0 || decoded != sizeof found.bytes)
 		return error_set(error, CODE_INVALID,
-		                 "this is not the base64 of a public key; expected what `failoverd "
-		                 "keygen` prints");
+		                 "the value is not a public key in base64; expected the key that "
+		                 "`failoverd keygen` prints");
 	/* A secret key has the same length as a public key, but random bytes are a valid curve
 	 * point only one time in 16, and `keygen` never makes a secret key that is a valid
 	 * point. */
 	if (crypto_core_ed25519_is_valid_point(found.bytes) == 0)
 		return error_set(error, CODE_INVALID,
-		                 "this is not a public key; if it is the content of node.key, it "
-		                 "is the secret key, and no longer secret: generate a new pair, "
-		                 "and write here what `failoverd keygen` prints");
+		                 "the value is not a public key; if it was copied from node.key, "
+		                 "it is the secret key, which is now exposed: generate a new key "
+		                 "pair, and enter the public key that `failoverd keygen` prints");
 	*key = found;
 	return CODE_OK;
 }

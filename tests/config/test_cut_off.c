@@ -71,16 +71,15 @@ START_TEST(a_member_keeps_its_port_an_address_and_a_key)
 		void (*edit)(struct config *config);
 		const char *says; /* NULL: it is heard */
 	} cases[] = {
-	    {change_port,
-	     "beta: its port changes from 7360 to 7444, and members with the new file and with the "
-	     "old one would not hear each other: stop every member, copy the file to each, and "
-	     "start them"},
-	    {change_addresses,
-	     "beta: it keeps none of its addresses, and members with the new file and with the old "
-	     "one would not hear each other: see CHANGE AN ADDRESS in failoverd-cookbook(7)"},
-	    {change_keys,
-	     "beta: it keeps none of its keys, and members with the new file and with the old one "
-	     "would not hear each other: `failoverd key rotate` replaces a key in steps"},
+	    {change_port, "the new file changes the port of member beta from 7360 to 7444, so "
+	                  "members that use the new file could not communicate with those that use "
+	                  "the old one: stop every member, copy the file to each, and start them"},
+	    {change_addresses, "the new file replaces all addresses of member beta, so members "
+	                       "that use the new file could not communicate with those that use "
+	                       "the old one: see CHANGE AN ADDRESS in failoverd-cookbook(7)"},
+	    {change_keys, "the new file replaces all public keys of member beta, so members that "
+	                  "use the new file could not communicate with those that use the old one: "
+	                  "use `failoverd key rotate`, which replaces a key in steps"},
 	    {keep_one_of_each, NULL},
 	    {replace_member, NULL},
 	};
@@ -120,9 +119,9 @@ START_TEST(a_member_that_cannot_read_its_key_looks_for_its_name)
 	ck_assert(!cut_off_loses_state(before, after, "beta", why));
 	replace_member(after);
 	ck_assert(cut_off_loses_state(before, after, "beta", why));
-	ck_assert_str_eq(why, "beta: the new file does not have this member: stop its daemon to "
-	                      "remove it, or see RENAME THE CLUSTER OR A MEMBER in "
-	                      "failoverd-cookbook(7)");
+	ck_assert_str_eq(
+	    why, "the new file no longer lists this member, beta: stop its daemon to remove it, or "
+	         "see RENAME THE CLUSTER OR A MEMBER in failoverd-cookbook(7)");
 	free(before);
 	free(after);
 }
@@ -131,9 +130,8 @@ END_TEST
 START_TEST(neither_a_member_nor_the_cluster_gets_another_name)
 {
 	static const char renamed[] =
-	    "beta is renamed to gamma, and a member cannot keep its state or its vote under "
-	    "another "
-	    "name: see RENAME THE CLUSTER OR A MEMBER in failoverd-cookbook(7)";
+	    "the new file renames member beta to gamma, but a member cannot keep its state or its "
+	    "vote under another name: see RENAME THE CLUSTER OR A MEMBER in failoverd-cookbook(7)";
 	struct config *before = make(), *after = make();
 	char why[CUT_OFF_WHY_BYTES] = "", why_dropped[CUT_OFF_WHY_BYTES] = "";
 
@@ -165,16 +163,18 @@ START_TEST(a_member_is_dropped_only_without_vote_and_roles)
 	change_keys(after);
 	ck_assert(!cut_off_is_dropped(before, after, 0, (struct cut_off_stake){0}, why));
 	ck_assert(cut_off_is_dropped(before, after, 0, (struct cut_off_stake){.owns = true}, why));
-	ck_assert_str_eq(why, "beta: the new file does not have this node, whose leases would "
-	                      "expire: `failoverd drain beta` first");
+	ck_assert_str_eq(why, "the new file no longer lists node beta, which still owns roles and "
+	                      "would lose them: `failoverd drain beta` first");
 	ck_assert(
 	    cut_off_is_dropped(before, after, 0, (struct cut_off_stake){.may_vote = true}, why));
-	ck_assert_str_eq(why, "beta: the new file does not have this voter, whose vote is in use "
-	                      "and would be lost: give it votes = 0 first, on every member");
+	ck_assert_str_eq(
+	    why, "the new file no longer lists voter beta, whose vote is in use and would be lost: "
+	         "first set votes = 0 for that voter, in the file of every member");
 	before->setup.members[0].is_passive = true;
 	ck_assert(
 	    cut_off_is_dropped(before, after, 0, (struct cut_off_stake){.may_vote = true}, why));
-	ck_assert_ptr_nonnull(strstr(why, "remove it while a majority is reachable without it"));
+	ck_assert_ptr_nonnull(
+	    strstr(why, "remove the witness only while the other reachable voters are a majority"));
 	free(before);
 	free(after);
 }

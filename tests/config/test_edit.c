@@ -96,9 +96,9 @@ START_TEST(a_node_stays_in_the_file_until_it_is_fenced)
 	      "[role web]\nnodes = alpha\nresources = app\n" APP);
 	edit.had[0].holder = name_id("gamma");
 	assert_refused(EDIT_UNSAFE,
-	               "gamma may still run web, and the new file lacks that node, so the role "
-	               "would start without fencing: make sure that gamma is off, and then run "
-	               "`failoverd reload --force`");
+	               "node gamma may still run role web, and the new file no longer lists that "
+	               "node, so the role would start elsewhere without fencing: make sure that "
+	               "gamma is off, and then run `failoverd reload --force`");
 }
 END_TEST
 
@@ -109,8 +109,9 @@ START_TEST(a_reservation_key_stays_while_the_role_has_an_owner)
 	      WEB FENCED APP "[fence alpha]\nagent = fence_scsi\nkey = a1\n"
 	                     "[fence beta]\nagent = fence_scsi\nkey = b2\n");
 	edit.had[0] = up_on("alpha");
-	assert_refused(EDIT_UNSAFE, "the reservation key of beta changes, so fencing could remove "
-	                            "the wrong key: first `failoverd stop web`");
+	assert_refused(EDIT_UNSAFE,
+	               "the new file changes the disk reservation key of node beta, so fencing "
+	               "could remove the wrong key: first `failoverd stop web`");
 }
 END_TEST
 
@@ -120,10 +121,11 @@ START_TEST(a_silent_voter_is_replaced_only_by_force_if_the_witness_gives_it_a_ma
 	memset(after.members[setup_member_of(&after.setup, name_id("beta"))].keys, 1,
 	       sizeof *after.members->keys);
 	edit.voting = bit_of("alpha") | bit_of("beta") | member_bit(setup_passive(&before.setup));
-	assert_refused(EDIT_NEEDS_FORCE,
-	               "if the old machine of beta returns, the vote of share lets it run roles a "
-	               "second time: first wipe the machine or revoke its access to share; see "
-	               "REPLACE A DEAD MEMBER in failoverd-cookbook(7)");
+	assert_refused(
+	    EDIT_NEEDS_FORCE,
+	    "if the old machine of member beta returns, it can run second copies of roles with the "
+	    "vote of passive witness share: first wipe the machine or revoke its access to share; "
+	    "see REPLACE A DEAD MEMBER in failoverd-cookbook(7)");
 	edit.voting |= bit_of("gamma");
 	assert_accepted();
 }
@@ -135,8 +137,8 @@ START_TEST(reservations_are_introduced_while_the_role_has_no_owner)
 	                              "[fence beta]\nagent = fence_scsi\nkey = b1\n");
 	edit.had[0] = edit.have[0] = up_on("alpha");
 	assert_refused(EDIT_NEEDS_FORCE,
-	               "the new fence agent reserves its disks, which could lock out "
-	               "alpha: if web uses those disks, first `failoverd stop web`");
+	               "the new fence agent reserves its disks, which could lock node alpha out of "
+	               "them: if role web uses those disks, first `failoverd stop web`");
 	edit.before = &after;
 	assert_accepted();
 }
@@ -169,10 +171,11 @@ START_TEST(a_stray_may_be_renamed_but_not_removed)
 {
 	begin(WEB APP, "[role web]\nnodes = alpha, beta\nresources = job\n" JOB);
 	edit.is_stray[0] = true;
-	assert_refused(EDIT_UNSAFE,
-	               "resource app runs here as a stray, and the new file changes or removes it, "
-	               "so nothing would stop or report it: stop it by hand first, or, if its "
-	               "status is wrong, first set only stray = ignore");
+	assert_refused(
+	    EDIT_UNSAFE,
+	    "resource app runs here as a stray (without its role), and the new file changes or "
+	    "removes the resource, so nothing would stop or report it: stop it by hand first, or, "
+	    "if its status is wrong, first set only stray = ignore");
 	load(&after, "[role web]\nnodes = alpha, beta\nresources = job\n"
 	             "[resource job]\n" RUNS_APP);
 	assert_accepted();
@@ -197,8 +200,8 @@ START_TEST(a_role_keeps_a_node_that_is_in_sync)
 	      GAMMA DB DATA "param.path = /srv/a\n");
 	edit.have[0].in_sync = bit_of("gamma");
 	assert_refused(EDIT_UNSAFE,
-	               "gamma has the newest data of db, and no node that the new file lists for "
-	               "that role is in sync: first add a node, and move the role there");
+	               "node gamma has the newest data of role db, and no node that the new file "
+	               "lists for that role is in sync: first add a node, and move the role there");
 	edit.have[0].in_sync |= bit_of("beta");
 	assert_accepted();
 }
@@ -210,14 +213,15 @@ START_TEST(seeded_data_keeps_its_role)
 	      "[role store]\nnodes = alpha, beta\nresources = data\n" DATA "param.path = /srv/a\n");
 	edit.had[0].is_seeded = true;
 	assert_refused(EDIT_UNSAFE,
-	               "role store will not know which copies of data are current: first "
-	               "`failoverd stop db`, and afterwards seed the data on a node that was in "
-	               "sync");
+	               "the new file moves replicated data to role store, which will not know "
+	               "which copies of resource data are current: first `failoverd stop db`, and "
+	               "afterwards seed the data on a node that was in sync");
 	edit.had[0].is_stopped = true;
 	ck_assert_int_eq(edit_judge(&edit, EDIT_UNSAFE).objection, EDIT_ACCEPTED);
-	assert_refused(EDIT_NEEDS_FORCE,
-	               "store would get the data of db without its in-sync set, and would have to "
-	               "be seeded again: keep the name of the role");
+	assert_refused(
+	    EDIT_NEEDS_FORCE,
+	    "role store would get the replicated data of role db without knowing which copies are "
+	    "in sync, and would have to be seeded again: keep the name of the role");
 }
 END_TEST
 
@@ -226,7 +230,7 @@ START_TEST(seeded_data_moves_only_while_its_role_is_stopped)
 	begin(GAMMA DB DATA "param.path = /srv/a\n", GAMMA DB DATA "param.path = /srv/b\n");
 	edit.had[0].is_seeded = true;
 	assert_refused(EDIT_UNSAFE,
-	               "the new file has another location for the data of data: if "
+	               "the new file changes where resource data keeps its replicated data: if "
 	               "that is intended, first `failoverd stop db`, and move the data");
 	edit.had[0].is_stopped = true;
 	assert_accepted();
@@ -243,8 +247,8 @@ START_TEST(a_stopped_role_stays_stopped_under_a_new_name)
 	edit.have[0].had_owner = true;
 	assert_refused(
 	    EDIT_NEEDS_FORCE,
-	    "role shop would start the resources of a stopped role: rename the stopped role "
-	    "in a separate change, to a name that was never used");
+	    "with the new file, role shop would start the resources of a stopped role: rename the "
+	    "stopped role in a separate change, to a name that was never used");
 }
 END_TEST
 
@@ -255,14 +259,16 @@ START_TEST(a_role_that_is_up_must_be_able_to_start_under_its_new_name)
 	edit.is_in_maintenance = true;
 	assert_accepted();
 	edit.unplaced = role_bit(0);
-	assert_refused(EDIT_OUTAGE, "role web would be stopped");
+	assert_refused(EDIT_OUTAGE, "with the new file, role web would be stopped");
 	edit.have[0].had_owner = true;
-	assert_refused(EDIT_OUTAGE,
-	               "resources of web would be stopped, because no node takes their new role "
-	               "shop while the cluster is in maintenance: end the maintenance first");
+	assert_refused(
+	    EDIT_OUTAGE,
+	    "the resources of role web would be stopped, because no node takes their new role shop "
+	    "while the cluster is in maintenance: end the maintenance first");
 	edit.have[0].is_stopped = true;
-	assert_refused(EDIT_OUTAGE, "resources of web would be stopped, because the last command "
-	                            "for their new role was `failoverd stop shop`");
+	assert_refused(EDIT_OUTAGE,
+	               "the resources of role web would be stopped, because the new file moves "
+	               "them to a role that was stopped with `failoverd stop shop`");
 }
 END_TEST
 
@@ -273,8 +279,8 @@ START_TEST(only_the_owner_objects_to_a_missing_program)
 	edit.had[0] = edit.have[0] = up_on("beta");
 	assert_accepted();
 	edit.had[0] = edit.have[0] = up_on("alpha");
-	assert_refused(EDIT_NO_PROGRAM, "resource app would be stopped, and could not start again: "
-	                                "this host has no program /bin/new");
+	assert_refused(EDIT_NO_PROGRAM, "with the new file, resource app would be stopped, and "
+	                                "could not start again: this host has no program /bin/new");
 }
 END_TEST
 
@@ -300,11 +306,10 @@ START_TEST(two_nodes_cannot_exchange_their_roles_in_one_edit)
 	      "[role b]\nnodes = alpha\nresources = job\n" APP JOB);
 	edit.had[0] = edit.have[0] = up_on("alpha");
 	edit.had[1] = edit.have[1] = up_on("beta");
-	assert_refused(
-	    EDIT_DEADLOCK,
-	    "role b goes from beta to alpha, and each node would have to load the new file "
-	    "before the other: list the old and the new nodes in one change, and remove the old "
-	    "ones in the next");
+	assert_refused(EDIT_DEADLOCK,
+	               "the new file moves role b from node beta to node alpha, and each node "
+	               "would have to load the new file before the other: list the old and the new "
+	               "nodes in one change, and remove the old ones in the next");
 }
 END_TEST
 
@@ -318,9 +323,9 @@ START_TEST(two_roles_exchange_resources_only_on_one_node)
 	assert_accepted();
 	edit.had[1] = edit.have[1] = up_on("beta");
 	assert_refused(EDIT_TOO_EARLY,
-	               "resource app, which is up here in role a, is in role b of the new file, "
-	               "which beta has: change the file and reload beta first, or `failoverd move "
-	               "b` here, to avoid an outage");
+	               "resource app is up here in role a, but the new file moves it to role b, "
+	               "which node beta owns: change the file and reload beta first, or `failoverd "
+	               "move b` here, to avoid an outage");
 	assert_refused(
 	    EDIT_DEADLOCK,
 	    "roles b on beta and a on alpha exchange resources, and each node would have to load "

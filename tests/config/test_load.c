@@ -227,7 +227,8 @@ START_TEST(file_larger_than_the_limit_is_refused_unread)
 	ck_assert_int_eq(finish(load), CODE_INVALID);
 	ck_assert_uint_eq(load->findings.errors, 1);
 	ck_assert_str_eq(load->findings.items[0].text,
-	                 "the file has 262145 bytes; at most 262144 are allowed");
+	                 "the configuration file is too large: it has 262145 bytes, and at most "
+	                 "262144 are allowed");
 	free(load);
 }
 END_TEST
@@ -345,9 +346,9 @@ START_TEST(one_role_and_one_resource_too_many_are_reported_before_any_warning)
 	add_full(load, 1);
 	ck_assert_int_eq(finish(load), CODE_INVALID);
 	ck_assert_uint_eq(load->findings.errors, 3);
-	ck_assert(tells(load, "there are more than 64 roles"));
-	ck_assert(tells(load, "there are more than 128 resources"));
-	ck_assert(tells(load, "[role r0] has only the node 'alpha'; it cannot fail over"));
+	ck_assert(tells(load, "too many sections: a file can define at most 64 roles"));
+	ck_assert(tells(load, "too many sections: a file can define at most 128 resources"));
+	ck_assert(tells(load, "[role r0] can run only on node 'alpha', so it cannot fail over"));
 	free(load);
 }
 END_TEST
@@ -361,7 +362,7 @@ START_TEST(print_says_how_much_room_it_needs)
 	ck_assert_int_eq(config_print(&load->config, small, sizeof small, &length, &error),
 	                 CODE_TOO_LARGE);
 	ck_assert_uint_eq(length, 77);
-	ck_assert_ptr_nonnull(strstr(error.text, "100 are available"));
+	ck_assert_ptr_nonnull(strstr(error.text, "the output buffer of 100 bytes"));
 	free(load);
 }
 END_TEST
@@ -388,11 +389,12 @@ START_TEST(members_and_roles_with_equal_ids_are_refused)
 	config_rules_apply(draft, member_rules, NULL);
 	config_rules_apply(draft, role_rules, NULL);
 	ck_assert_str_eq(load->findings.items[0].text,
-	                 "the names of [node alpha] and [node beta] have the same hash; rename one "
-	                 "of them");
+	                 "the names of [node alpha] and [node beta] happen to have the same hash, "
+	                 "so failoverd cannot tell the members apart; rename one of them");
 	ck_assert_uint_eq(load->findings.items[0].line, 2);
-	ck_assert(tells(load, "the names of [role ledger] and [role second] have the same hash; "
-	                      "rename one of them"));
+	ck_assert(
+	    tells(load, "the names of [role ledger] and [role second] happen to have the same "
+	                "hash, so failoverd cannot tell the roles apart; rename one of them"));
 	free(draft);
 	free(load);
 }

@@ -175,10 +175,11 @@ START_TEST(one_program_in_two_roles_needs_a_key)
 	ck_assert_int_eq(config_load(text, strlen(text), NULL, &config, &findings), CODE_OK);
 	ck_assert_int_eq(digest_check_identities(&config, &error), _i ? CODE_OK : CODE_INVALID);
 	if (_i == 0)
-		ck_assert_str_eq(error.text,
-		                 "[resource plain] and [resource twin] run the same program, and "
-		                 "voters cannot tell them apart; set digest_key in [cluster] to "
-		                 "what `openssl rand -hex 16` prints");
+		ck_assert_str_eq(
+		    error.text,
+		    "[resource plain] and [resource twin] run the same program, and voters cannot "
+		    "tell the two resources apart without a digest_key; set digest_key in "
+		    "[cluster] to the output of `openssl rand -hex 16`");
 }
 END_TEST
 

@@ -16,8 +16,9 @@ START_TEST(a_secret_in_place_of_its_file_is_refused_without_its_value)
 	ck_assert_int_eq(value_secret_files("A=/a B=hunter2", &files, &error), CODE_INVALID);
 	ck_assert_str_eq(error.text, "expected the absolute path of a file after 'B='");
 	ck_assert_int_eq(value_secret_files("A=C:\\secret", &files, &error), CODE_INVALID);
-	ck_assert_str_eq(error.text, "expected the absolute path of a file after 'A='; write it "
-	                             "with /, or in single quotes, which keep a backslash");
+	ck_assert_str_eq(error.text,
+	                 "expected the absolute path of a file after 'A='; write the path with /, "
+	                 "or put it in single quotes to keep its backslashes");
 }
 END_TEST
 

@@ -221,9 +221,10 @@ START_TEST(what_is_probably_not_meant_in_a_command_is_doubted)
 	    {"/bin/a x\u00ady", "looks like nothing"},
 	    {"/bin/a \ufeffx", "looks like nothing"},
 	    {"/bin/a --x=~/y", "the ~ in '--x=~/y'"},
-	    {"C:/a.exe C:\\data\\new.cfg", "'C:datanew.cfg' has lost a backslash"},
-	    {"C:/a.exe \"C:\\Program Files\"", "'C:Program Files' has lost a backslash"},
-	    {"C:/a.exe D:\\2024", "'D:2024' has lost a backslash"},
+	    {"C:/a.exe C:\\data\\new.cfg", "a backslash in 'C:datanew.cfg' was read as an escape"},
+	    {"C:/a.exe \"C:\\Program Files\"",
+	     "a backslash in 'C:Program Files' was read as an escape"},
+	    {"C:/a.exe D:\\2024", "a backslash in 'D:2024' was read as an escape"},
 	};
 	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
 		struct command command;
@@ -260,10 +261,10 @@ START_TEST(blanks_are_no_command)
 	struct error error;
 	struct command command;
 	ck_assert_int_eq(value_command(" \t", &command, &error), CODE_INVALID);
-	ck_assert_str_eq(error.text, "no command is given");
+	ck_assert_str_eq(error.text, "the command is empty; expected a program and its arguments");
 	struct error doubt;
 	ck_assert_int_eq(value_environment(" \t", &command, &doubt, &error), CODE_INVALID);
-	ck_assert_str_eq(error.text, "no variable is given");
+	ck_assert_str_eq(error.text, "the list of variables is empty; expected NAME=value");
 }
 END_TEST
 

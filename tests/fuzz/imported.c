@@ -64,7 +64,7 @@ static bool has_hole(const char *text, unsigned line)
 static bool is_of_source(const struct finding *finding)
 {
 	return strstr(finding->text, "address") != NULL ||
-	       strstr(finding->text, "have the same record") != NULL;
+	       strstr(finding->text, "both update the DNS record") != NULL;
 }
 
 static void check_configuration(const struct output *output)

@@ -95,14 +95,10 @@ def test_agents_that_must_be_promoted_are_refused_and_no_others(tmp_path):
             check=False,
         )
         text = done.stdout + done.stderr
-        refused |= set(
-            re.findall(
-                r"the agent (\S+) runs on several nodes and needs one of them "
-                r"promoted",
-                text,
-            )
-        )
-        errors += [line for line in text.splitlines() if "error" in line and "promoted" not in line]
+        refused |= set(re.findall(r"the OCF agent (\S+) is for promotable", text))
+        errors += [
+            line for line in text.splitlines() if "error" in line and "promotable" not in line
+        ]
     wanted = [agent for agent in installed() if UNTESTED.get(agent) == PROMOTED]
     assert errors == []
     assert refused == {REFUSED, *(f"ocf:heartbeat:{agent}" for agent in wanted)}

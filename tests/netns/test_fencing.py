@@ -204,7 +204,7 @@ def test_an_owner_that_was_not_fenced_leaves_the_file_only_by_force(plugs):
     for name in ("beta", "gamma"):
         cluster.write_configuration(name)
         code, _, err = cluster.command(name, "reload")
-        assert code == 1 and "alpha may still run web" in err, err
+        assert code == 1 and "alpha may still run role web" in err, err
         cluster.must(name, "reload", "--force")
     cluster.wait_up("web")
 

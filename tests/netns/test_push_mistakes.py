@@ -103,11 +103,12 @@ def test_another_port_is_refused(cluster):
     path = cluster.members["alpha"].directory / "failoverd.ini"
     path.write_text(before.replace("name = lab", "name = lab\nport = 7444"))
     code, text = cluster.remote.config("alpha", "push", "--timeout", "5s")
-    assert code == 1 and "its port changes from 7360 to 7444" in text, text
+    assert code == 1 and "changes the port of member" in text, text
+    assert "from 7360 to 7444" in text, text
     assert "nothing was changed" in text and file_of(cluster, "beta") == before
     path.write_text(before.replace("10.77.0.12", "10.77.0.99"))
     code, text = cluster.remote.config("alpha", "push", "--timeout", "5s")
-    assert code == 1 and "beta: it keeps none of its addresses" in text, text
+    assert code == 1 and "replaces all addresses of member beta" in text, text
 
 
 def test_a_file_that_cannot_be_replaced_is_found_before_anything_changes(cluster):
@@ -135,7 +136,7 @@ def test_roles_that_exchange_their_only_nodes_are_refused_at_once(make):
     cluster.write_configuration("w1")
     with Remote(cluster) as remote:
         code, text = remote.config("w1", "push")
-        assert code == 1 and "role mail goes from beta to alpha" in text, text
+        assert code == 1 and "moves role mail from node beta to node alpha" in text, text
         assert "list the old and the new nodes" in text and remote.calls == [], text
 
 

@@ -144,16 +144,16 @@ def test_a_reload_does_not_cut_this_member_off(make):
     before = file.read_text()
     witness = re.search(r"\[witness w1\]\n(.+\n)+", before)[0]
     for edit, says in (
-        (("name = lab", "name = lab\nport = 7444"), "its port changes from 7360"),
-        (("10.77.0.12", "10.77.0.99"), "it keeps none of its addresses"),
+        (("name = lab", "name = lab\nport = 7444"), "from 7360 to 7444, so members"),
+        (("10.77.0.12", "10.77.0.99"), "replaces all addresses of member"),
         (
             (cluster.keys["alpha"][0], cluster.make_key("beta", "other.key")),
-            "it keeps none of its keys",
+            "replaces all public keys of member",
         ),
         (("name = lab", "name = other"), "the cluster is renamed from lab to other"),
-        (("beta", "gamma"), "beta is renamed to gamma"),
-        (("witness w1", "witness w2"), "w1 is renamed to w2"),
-        ((witness, ""), "w1: the new file does not have this voter"),
+        (("beta", "gamma"), "renames member beta to gamma"),
+        (("witness w1", "witness w2"), "renames member w1 to w2"),
+        ((witness, ""), "the new file no longer lists voter w1"),
     ):
         file.write_text(before.replace(*edit))
         for words in ([], ["--dry-run"]):
@@ -166,7 +166,7 @@ def test_a_reload_does_not_cut_this_member_off(make):
     file.write_text(before.replace("name = lab", "name = lab\nport = 7444"))
     since = boottime()
     cluster.must("beta", "reload", "--force")
-    cluster.wait_log("beta", "its port changes from 7360 to 7444", since)
+    cluster.wait_log("beta", "from 7360 to 7444, so members", since)
     cluster.wait_for(lambda: not cluster.status("beta").has_quorum, "nobody is heard any more")
     file.write_text(before)
     cluster.must("beta", "reload")  # the way back cuts nobody off

@@ -22,9 +22,9 @@ ROLLED = [
 ]
 #: The class, the edit, and what the refusal says.
 REFUSED = [
-    ("SAME", ("[cluster]", "[cluster]\nport = 7444"), "its port changes"),
+    ("SAME", ("[cluster]", "[cluster]\nport = 7444"), "changes the port of member"),
     ("CLUSTER", ("name = lab", "name = other"), "the cluster is renamed"),
-    ("VOTERS", ("beta", "gamma"), "beta is renamed to gamma"),
+    ("VOTERS", ("beta", "gamma"), "renames member beta to gamma"),
 ]
 
 

@@ -115,7 +115,7 @@ def test_nodes_that_hear_the_share_can_be_reloaded(directory, calm):
         cluster.write_configuration()
         for name in cluster.nodes:
             cluster.must(name, "reload")
-    assert cluster.said_anywhere("keeps none of its") == []
+    assert cluster.said_anywhere("the new file replaces all") == []
 
 
 def test_checks_on_both_nodes_at_once_leave_the_store_as_it_was(directory, calm):

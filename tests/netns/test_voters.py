@@ -214,7 +214,7 @@ def test_two_nodes_get_a_share_as_third_vote_and_give_it_up(make, calm, tmp_path
     for member in cluster.members.values():
         (member.directory / "failoverd.ini").write_text(alone)
     code, _, text = cluster.command("beta", "reload")
-    assert code == 1 and "share: the new file does not have this voter" in text, text
+    assert code == 1 and "the new file no longer lists voter share" in text, text
     cluster.write_configuration("alpha")
     cluster.power_on("alpha")
     cluster.wait_voters("alpha", "beta", "share")

@@ -240,7 +240,7 @@ BAD = {
     "line in service": (("spare\nuser = sam", FREE), USAGE, "control character"),
     "comment in service": (("spare ; x", FREE), USAGE, "semicolon"),
     "line in address": (("spare", f"{FREE}/24\nvlan = 1"), USAGE, "10.77.0.150"),
-    "line in role": (("spare", FREE, "--role-name", "a]\n[role b"), USAGE, "is not a name"),
+    "line in role": (("spare", FREE, "--role-name", "a]\n[role b"), USAGE, "is not a valid name"),
     "line in nodes": (("spare", FREE, "--nodes", "alpha\nhook = /x"), USAGE, "is not a node"),
     "line in name": (("spare", FREE, "--dns-name", "a.example.org\n[x]"), USAGE, "a.example.org"),
     "line in server": (

@@ -20,7 +20,7 @@ RESOURCES = {
     "disk": {"type": "script", "start": "/bin/true", "stop": "/bin/true", "stop_timeout": "9s"},
 }
 RISK = (
-    "vm may run twice in a partition, as only a stop command ends {}: set fence, "
+    "vm may run twice in a partition, as only a stop command ends resource {}: set fence, "
     "watchdog = required, release = 12s, accept_overlap or kill_suffices"
 )
 FENCES = "[fence alpha]\nagent = /bin/true\n[fence beta]\nagent = /bin/true\n"

@@ -223,7 +223,7 @@ def extend(fresh, text):
     fresh.containers["alpha"].must("tee", "/root/readme.ini", text=with_keys(text, keys))
     out = fresh.shell("alpha", "failoverd check --config readme.ini")
     # These members may have joined at other addresses than the README has for them.
-    cuts = re.findall("^warning  reload: .*keeps none of its addresses", out, re.M)
+    cuts = re.findall("^warning  reload: .*replaces all addresses of member", out, re.M)
     assert f"0 missing, {len(cuts)} warning" in out, out
     text = own[: own.index("[role web]")] + text[text.index("[role web]") :]
     for name in FIRST:

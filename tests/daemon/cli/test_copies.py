@@ -268,7 +268,7 @@ def test_a_file_without_the_only_current_copy_is_refused_and_then_named_as_the_c
     pair.lag_behind()
     pair.write(nodes="beta")
     for member in alpha, beta, w1:
-        assert "alpha has the newest data of web" in reload_says(member, REFUSED)
+        assert "alpha has the newest data of role web" in reload_says(member, REFUSED)
     for member in alpha, beta, w1:
         reload_says(member, DONE, "--force")
     for member in alpha, beta, w1:
@@ -290,7 +290,7 @@ def test_a_role_is_stopped_before_it_is_renamed(pair):
     config.write_text(config.read_text().replace("[role web]", "[role shop]"))
     assert "first `failoverd stop web`" in reload_says(alpha, REFUSED)
     pair.must(alpha, "stop", "web")
-    assert "without its in-sync set" in reload_says(alpha, REFUSED)
+    assert "without knowing which copies are in sync" in reload_says(alpha, REFUSED)
     plan = pair.reload(options=["--force"])
     assert re.findall(r"role web: (\w+) has its newest data", plan) == ["alpha"]
     pair.must(alpha, "start", "shop")

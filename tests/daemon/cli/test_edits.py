@@ -134,7 +134,7 @@ def test_a_reload_shows_every_objection_and_offers_no_force_for_an_unsafe_edit(h
     hosts.edit(alpha, *changes, (hosts.cluster.w1.section(), ""))
     for words, expected in ([], REFUSED), (["--force"], DONE):
         text = reload(alpha, "--dry-run", *words, expected=expected)
-        assert "does not have this voter" in text and "could run twice" in text
+        assert "no longer lists voter" in text and "could run twice" in text
         assert "--force" not in text
 
 
@@ -222,8 +222,8 @@ def test_nothing_drops_a_node_that_is_still_to_be_fenced(hosts):
     alpha.kill()
     until(lambda: role(beta, "web")["vote"]["promised_ms"] == 0, "only fencing frees the vote")
     hosts.edit(beta, (alpha.section(), ""), (fences[0], ""), ("alpha, beta", "beta"), RENAME)
-    assert_start_refuses(beta, "alpha may still run web")
-    assert_all_refuse(beta, "alpha may still run web")
+    assert_start_refuses(beta, "alpha may still run role web")
+    assert_all_refuse(beta, "alpha may still run role web")
 
 
 def test_a_reservation_key_changes_only_while_the_role_is_stopped(hosts):
@@ -234,7 +234,7 @@ def test_a_reservation_key_changes_only_while_the_role_is_stopped(hosts):
     beta = hosts.start(fenced_by(fences)).beta
     until(lambda: role(beta, "web")["vote"]["holder"] == "alpha", "beta has voted")
     hosts.edit(beta, ("key = a1\n", "key = a2\n"))
-    assert_all_refuse(beta, "the reservation key of alpha changes")
+    assert_all_refuse(beta, "changes the disk reservation key of node alpha")
     said(hosts.alpha.ask("stop", "web"))
     until(lambda: role(beta, "web")["vote"]["holder"] is None, "alpha has released web")
     reload(beta)

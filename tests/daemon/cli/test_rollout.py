@@ -169,7 +169,7 @@ def test_a_name_in_an_answer_does_not_become_a_command(hosts):
             "true %m",
         )
     assert "42x" not in done.stdout
-    assert done.returncode == REFUSED and "is not a name" in done.stderr
+    assert done.returncode == REFUSED and "is not a valid name" in done.stderr
 
 
 def test_an_edit_of_an_argument_is_undone_without_a_digest_key(hosts):
