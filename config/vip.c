@@ -150,7 +150,7 @@ enum code take_network(const struct field *field, void *at, const char *text, st
 	if (code != CODE_OK)
 		return code;
 	if (address_list_has(resource, &network.address))
-		return error_set(error, CODE_INVALID, "'%s' is listed twice", text);
+		return error_set(error, CODE_INVALID, "address '%s' is listed twice", text);
 	if (resource->address.family == 0) {
 		resource->address = network.address;
 		resource->prefix = network.prefix;
@@ -189,7 +189,8 @@ enum code take_interface(const struct field *field, void *at, const char *text, 
 	(void)field;
 	for (uint8_t i = 0; i < list->count; i++)
 		if (strcmp(list->names[i], text) == 0)
-			return error_set(error, CODE_INVALID, "'%s' is listed twice", text);
+			return error_set(error, CODE_INVALID, "interface '%s' is listed twice",
+			                 text);
 	if (list->count == CONFIG_TRACKED_MAX)
 		return value_too_many(CONFIG_TRACKED_MAX, "interfaces", error);
 	const enum code code = value_interface(text, list->names[list->count], error);
@@ -332,10 +333,12 @@ const struct rule address_rules[] = {
      .sentence = "{a} and {b} have the same address {x}"},
     {RULE_ERROR, address_is_of_member, .a = IN_MEMBER, .b = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "address"}, {SECTION_RESOURCE, "type"}, {SECTION_NODE, "address"}},
-     .sentence = "{b} has the address {x}, which belongs to {a}; expected one that no member has"},
+     .sentence = "{b} has the address {x}, which belongs to {a}; a virtual address must differ "
+                 "from every member's own address"},
     {RULE_ERROR, address_is_in_both, .a = IN_ROLE, .b = IN_ROLE,
      .keys = {{SECTION_ROLE, "resources"}},
-     .sentence = "{a} and {b} share the address {x}; expected each address in one role"},
+     .sentence =
+         "{a} and {b} share the address {x}; a virtual address may belong to only one role"},
     {RULE_ERROR, list_name_is_too_long, .a = IN_RESOURCE, .keys = {{SECTION_RESOURCE, "address"}},
      .sentence = "the name of {a}, which has several addresses, is too long; at most {x} "
                  "characters are allowed"},
@@ -347,8 +350,8 @@ const struct rule address_rules[] = {
      .sentence = "{a} has {x} resources, because each address counts as one; at most {y} are "
                  "allowed"},
     {RULE_ERROR, places_are_too_many, .a = IN_ROLE, .keys = {{SECTION_ROLE, "resources"}},
-     .sentence = "with {a}, the roles list more than {x} resources together; expected fewer "
-                 "shared resources"},
+     .sentence = "with {a} included, all roles together list more than {x} resources, which is the "
+                 "limit; a shared resource counts once per role, so share fewer"},
     {RULE_ERROR, list_are_too_many, .a = IN_RESOURCE, .keys = {{SECTION_RESOURCE, "address"}},
      .sentence = "there are too many resources, because each address counts as one; at most {x} "
                  "are allowed"},

@@ -38,10 +38,11 @@ static struct span least_release(struct span timeout)
 
 static enum code refuse_lease(struct timing timing, struct error *error)
 {
-	return error_set(error, CODE_INVALID,
-	                 "no watchdog is fast enough for a lease of %s, because devices count in "
-	                 "seconds; lease + release/2 - heartbeat must be at least 1s",
-	                 span_string(timing.lease).text);
+	return error_set(
+	    error, CODE_INVALID,
+	    "no watchdog is fast enough for a lease of %s, because watchdog devices count in whole "
+	    "seconds; lease + release/2 - heartbeat must be at least 1s",
+	    span_string(timing.lease).text);
 }
 
 static enum code refuse_timeout(struct span timeout, struct span longest, struct error *error)
@@ -55,8 +56,8 @@ static enum code refuse_timeout(struct span timeout, struct span longest, struct
 static enum code refuse_release(struct timing timing, struct span timeout, struct error *error)
 {
 	return error_set(error, CODE_INVALID,
-	                 "a release of %s is too short if a watchdog with a timeout of %s fires "
-	                 "late; at least %s is needed",
+	                 "release = %s is too short to cover a watchdog with a timeout of %s that "
+	                 "fires late; at least %s is needed",
 	                 span_string(timing.release).text, span_string(timeout).text,
 	                 span_string(least_release(timeout)).text);
 }

@@ -229,7 +229,8 @@ enum code take_witness_url(const struct field *field, void *at, const char *text
 		                 "'%s' is not the URL of a server; expected https://HOST:PORT",
 		                 excerpt_of(text).text);
 	if (store->url_count == CONFIG_URLS_MAX)
-		return error_set(error, CODE_TOO_LARGE, "there are more than %d URLs",
+		return error_set(error, CODE_TOO_LARGE,
+		                 "the witness has too many URLs; at most %d are allowed",
 		                 CONFIG_URLS_MAX);
 	memcpy(store->urls[store->url_count], text, length);
 	store->url_count++;
@@ -264,15 +265,16 @@ const char *witness_place(const struct config_store *store)
 
 const struct rule witness_rules[] = {
     {RULE_ERROR, witness_lacks_key, .a = IN_WITNESS, .keys = {{SECTION_WITNESS, "type"}},
-     .sentence = "{a} has type = {y}, but no {x}; `failoverd witness init` prints the id"},
+     .sentence = "{a} has type = {y}, but no {x}, which that type requires; `failoverd witness "
+                 "init` prints the id"},
     {RULE_ERROR, witness_has_foreign_key, .a = IN_WITNESS, .keys = {{SECTION_WITNESS, "type"}},
      .sentence = "{a} has type = {y}, and such a witness has no {x}; remove that key"},
     {RULE_ERROR, witness_has_half_a_pair, .a = IN_WITNESS, .keys = {{SECTION_WITNESS, "type"}},
-     .sentence = "{a} has {x}, which needs {y}"},
+     .sentence = "{a} has {x}, which needs {y} as well; set both keys or neither"},
     {RULE_ERROR, login_lacks_server, .a = IN_WITNESS,
      .keys = {{SECTION_WITNESS, "login"}, {SECTION_WITNESS, "path"}, {SECTION_WITNESS, "type"}},
-     .sentence = "{a} has a login, which needs a path such as \\\\server\\share; a mounted share "
-                 "has the login of its mount"},
+     .sentence = "{a} has a login, which needs a path such as \\\\server\\share; for a share that "
+                 "is already mounted, remove the login"},
     {RULE_ERROR, witness_has_spare_url, .a = IN_WITNESS, .keys = {{SECTION_WITNESS, "url"}},
      .sentence = "{a} has {x} URLs; an object store takes only one"},
     {RULE_ERROR, witness_lacks_tls, .a = IN_WITNESS,
@@ -281,10 +283,12 @@ const struct rule witness_rules[] = {
                  "https, or set allow_http = yes"},
     {RULE_ERROR, passive_witness_is_idle, .a = IN_WITNESS,
      .keys = {{SECTION_WITNESS, "votes"}, {SECTION_WITNESS, "type"}},
-     .sentence = "{a} has type = {y} and no vote; remove the section, or remove votes = 0"},
+     .sentence = "{a} has type = {y} and no vote, so it serves no purpose; remove the section, or "
+                 "remove votes = 0"},
     {RULE_ERROR, passive_witnesses_are_many, .a = IN_WITNESS, .b = IN_WITNESS,
      .keys = {{SECTION_WITNESS, "type"}},
-     .sentence = "{a} and {b} are both passive; only one such witness is allowed"},
+     .sentence =
+         "{a} and {b} are both passive witnesses (file share, etcd or S3); only one is allowed"},
     {RULE_ERROR, promise_is_long_for_witness, .a = IN_WITNESS,
      .keys = {{SECTION_CLUSTER, "lease"},
               {SECTION_CLUSTER, "release"},
@@ -295,6 +299,6 @@ const struct rule witness_rules[] = {
     {RULE_WARNING, witness_password_is_open, .a = IN_WITNESS, .keys = {{SECTION_WITNESS, "url"}},
      .sentence = "{a} sends its password to {x}, where others can read it in transit; use https"},
     {RULE_WARNING, witness_is_idle, .a = IN_WITNESS, .keys = {{SECTION_WITNESS, "votes"}},
-     .sentence = "{a} has no vote, so it has no effect: a witness only votes"},
+     .sentence = "{a} has no vote, so it has no effect: voting is the only purpose of a witness"},
     {.sentence = NULL},
 };

@@ -28,7 +28,7 @@ static const struct field {
     {"role", FIELD_TEXT, offsetof(struct control_request, role), NAME_BYTES, NAME},
     {"node", FIELD_TEXT, offsetof(struct control_request, node), NAME_BYTES, NAME},
     {"timeout_ms", FIELD_SPAN, offsetof(struct control_request, limit), 0,
-     "milliseconds, 1 to 86400000"},
+     "a number of milliseconds from 1 to 86400000"},
     {"reason", FIELD_PROSE, offsetof(struct control_request, reason), REQUEST_REASON_BYTES,
      "a text of at most 127 bytes"},
     {"members", FIELD_TEXT, offsetof(struct control_request, members), REQUEST_MEMBERS_BYTES,
@@ -77,7 +77,8 @@ static enum code check_items(const cJSON *json, const cJSON *items[FIELDS], stru
 	}
 	return items[0] != NULL
 	           ? CODE_OK
-	           : error_set(error, CODE_INVALID, "there is no \"verb\" in the request");
+	           : error_set(error, CODE_INVALID,
+	                       "the request names no command: the key \"verb\" is missing");
 }
 
 static void store_items(const cJSON *const items[FIELDS], struct control_request *request)

@@ -26,11 +26,13 @@ static void print_answer(const cJSON *role, const char *self)
 	if (is_up(role, self))
 		(void)printf("yes\n");
 	else if (strcmp(owner, self) == 0 && view_missing(role) != NULL)
-		(void)printf("no: %s is not up here\n", view_missing(role));
+		(void)printf("no: this node owns the role, but %s is not up here\n",
+		             view_missing(role));
 	else if (strcmp(owner, self) == 0)
-		(void)printf("no: the role is %s here\n", json_string(role, "phase", "not up"));
+		(void)printf("no: this node owns the role, but the role is %s\n",
+		             json_string(role, "phase", "not up"));
 	else if (json_is(role, "owner_unknown"))
-		(void)printf("no: no quorum here; the owner is unknown\n");
+		(void)printf("no: this node has no quorum, so the role's owner is unknown\n");
 	else if (owner[0] == '\0')
 		(void)printf("no: no node is known to run the role\n");
 	else

@@ -25,7 +25,7 @@ static const struct cli_option all_option = {.name = "--all",
 static const struct cli_option file_only_option = {
     .name = "--file-only", .help = "check only the configuration; works on any machine"};
 static const struct cli_option html_option = {.name = "--html",
-                                              .help = "print a page for a browser"};
+                                              .help = "print the report as an HTML page"};
 static const struct cli_option timing_option = {
     .name = "--timing",
     .value = "TIME",
@@ -108,7 +108,8 @@ static void print_differences(const cJSON *found, const struct paint *paint)
 
 		if (lines == NULL)
 			continue;
-		(void)printf("\nConfiguration: - is on %s, + is on %s\n",
+		(void)printf("\n"
+		             "Configuration differences: - is on %s, + is on %s\n",
 		             json_string(found, "self", "?"), json_string(member, "name", "?"));
 		config_diff_print(lines, paint);
 	}
@@ -178,7 +179,8 @@ static void print_roles(const cJSON *found)
 		    "  %-*s %.3f s, and its resources take at most %.0f s to start%s\n",
 		    NAME_WIDTH - 2, json_string(role, "name", "?"),
 		    check_takeover_ms(found, role) / 1000, json_double(role, "start_ms") / 1000,
-		    json_is(role, "may_start_longer") ? ", or what their units allow" : "");
+		    json_is(role, "may_start_longer") ? ", or as long as their service units allow"
+						      : "");
 	}
 }
 
@@ -334,14 +336,16 @@ static enum exit_code run_check(const struct options *options)
 	                                                                      : CHECK_TEXT;
 
 	if (format == CHECK_HTML && options->json)
-		return command_misused(options, "--json excludes --html");
+		return command_misused(options, "--json cannot be combined with --html");
 	if (option_is_set(options, &timing_option) &&
 	    (format != CHECK_TEXT || option_is_set(options, &all_option)))
-		return command_misused(options, "--timing excludes --all, --json and --html");
+		return command_misused(options,
+		                       "--timing cannot be combined with --all, --json or --html");
 	if (option_is_set(options, &file_only_option) &&
 	    (option_is_set(options, &timing_option) || option_is_set(options, &all_option) ||
 	     format == CHECK_HTML))
-		return command_misused(options, "--file-only excludes --all, --html and --timing");
+		return command_misused(
+		    options, "--file-only cannot be combined with --all, --html or --timing");
 	if (option_is_set(options, &file_only_option))
 		return check_file(options, format);
 	if (option_is_set(options, &timing_option))

@@ -107,7 +107,7 @@ static enum exit_code clear_everywhere(const struct options *options, const cJSO
 			result = code;
 	}
 	if (count == 0 && result == EXIT_DONE)
-		(void)printf("%s has no failures on any reachable node\n", name);
+		(void)printf("%s has no failures on any reachable node; nothing to clear\n", name);
 	return result;
 }
 

@@ -77,7 +77,7 @@ static const struct subcommand *const config_commands[] = {&command_config_diff,
                                                            NULL};
 static const struct subcommand config = {
     .name = "config",
-    .summary = "add a role; compare, distribute or restore the file",
+    .summary = "add a role; compare, distribute or restore the config file",
     .children = config_commands,
 };
 static const struct subcommand *const service_commands[] = {

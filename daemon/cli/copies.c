@@ -110,7 +110,8 @@ void copies_warn_of_move(const struct options *options, const char *name)
 	{
 		if (json_equals(role, "with_replica", name) &&
 		    json_equals(role, "wanted", "started"))
-			(void)printf("%s then goes to a current replica, unless it is on one\n",
+			(void)printf("role %s will then move to a node with a current replica, "
+			             "unless it is already on one\n",
 			             json_string(role, "name", "?"));
 	}
 	cJSON_Delete(status);
@@ -126,8 +127,8 @@ void copies_warn_of_last(const struct options *options, const char *node)
 	{
 		if (copy_is_in_sync(copy_on(role, node)) &&
 		    json_double(json_get(role, "replication"), "in_sync") == 1)
-			(void)printf("%s has the only current copy of %s, which cannot run without "
-			             "it\n",
+			(void)printf("%s has the only current copy of the data of role %s, which "
+			             "cannot run without this node\n",
 			             node, json_string(role, "name", "?"));
 	}
 	cJSON_Delete(status);
@@ -182,9 +183,9 @@ static enum code inspect_target(struct copy_request *request, struct error *erro
 	     json_equals(copy, "state", "rebuilding")))
 		request->stuck_at = wait_deadline(options->timeout);
 	else if (code == CODE_OK && instant_reached(platform_now(), request->stuck_at))
-		code = error_set(error, CODE_DENIED, "gave up waiting for %s, whose copy is %s",
-		                 node != NULL ? node : "another node",
-		                 json_string(copy, "text", "not known"));
+		code = error_set(
+		    error, CODE_DENIED, "gave up waiting for %s, whose copy of the data is %s",
+		    node != NULL ? node : "another node", json_string(copy, "text", "not known"));
 	cJSON_Delete(status);
 	return code;
 }
@@ -217,7 +218,8 @@ static void print_driver_failure(const struct options *options, const char *role
 		                     "detail", NULL);
 		is_over |= detail != NULL && strstr(detail, " failed: ") != NULL;
 	}
-	(void)command_fail(options, "%s", detail != NULL ? detail : "see the log there");
+	(void)command_fail(options, "%s",
+	                   detail != NULL ? detail : "see the log on that node for the reason");
 	cJSON_Delete(status);
 }
 
@@ -308,9 +310,10 @@ enum exit_code copies_await(const struct options *options, const char *name, con
 		if (is_over)
 			return result;
 	} while (wait_again(end, POLL_EVERY_MS));
-	return command_fail(
-	    options, "timed out: the copies of %s are not in sync; see `failoverd status %s`", name,
-	    name);
+	return command_fail(options,
+	                    "timed out: the copies of the data of role %s are not in sync; see "
+	                    "`failoverd status %s`",
+	                    name, name);
 }
 
 bool copies_await_node(const struct options *options, const char *node)

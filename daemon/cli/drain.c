@@ -51,8 +51,8 @@ static enum exit_code look_up(const struct options *options, const char *node, b
 		result = EXIT_REFUSED;
 	} else if (result == EXIT_DONE && !turns_is_up(member)) {
 		(void)fprintf(stderr,
-		              "failoverd: drain: %s is %s, and cannot be paused from here\n", node,
-		              json_string(member, "state", "?"));
+		              "failoverd: drain: node %s is %s, and cannot be paused from here\n",
+		              node, json_string(member, "state", "?"));
 		result = EXIT_REFUSED;
 	}
 	cJSON_Delete(status);
@@ -62,8 +62,8 @@ static enum exit_code look_up(const struct options *options, const char *node, b
 static enum exit_code refuse(void)
 {
 	(void)fflush(stdout); /* flush, so that a pipe gets the plan before the refusal */
-	(void)fputs("failoverd: drain: refused; nothing was changed. To move what can move, use "
-	            "`failoverd drain --keep-roles` and `failoverd move`\n",
+	(void)fputs("failoverd: drain: refused; nothing was changed. To move only the roles that "
+	            "can move, use `failoverd drain --keep-roles` and `failoverd move`\n",
 	            stderr);
 	return EXIT_REFUSED;
 }
@@ -79,7 +79,7 @@ static enum exit_code plan_again(struct procedure *procedure, const struct optio
 	const bool is_possible = procedure_judge(procedure) < PROCEDURE_UNCERTAIN;
 
 	if (result == EXIT_DONE && !cJSON_Compare(announced, procedure->plan, true)) {
-		(void)puts("the plan has changed:");
+		(void)puts("the plan has changed since the node was paused; the new plan is:");
 		(void)procedure_print(procedure, stdout);
 	}
 	cJSON_Delete(announced);
@@ -177,9 +177,9 @@ static void undo(const struct options *options, const cJSON *roles, int tried, c
 		return;
 	(void)fputs("failoverd: drain: failed; undoing it\n", stderr);
 	if (client_command(options, "resume", NULL, node) != EXIT_DONE) {
-		(void)fprintf(stderr,
-		              "failoverd: drain: %s may still be paused: `failoverd resume %s`\n",
-		              node, node);
+		(void)fprintf(
+		    stderr, "failoverd: drain: %s may still be paused: run `failoverd resume %s`\n",
+		    node, node);
 		return;
 	}
 	for (int i = tried; i-- > 0;)
@@ -288,9 +288,9 @@ static enum exit_code fail_back(const struct options *options, const char *node)
 		if (!is_away_from_home(role, node))
 			continue;
 		if (penalty_on(status, role, node) > penalty_on(status, role, owner))
-			(void)printf(
-			    "%s stays on %s, which has a lower penalty for failing probes\n", name,
-			    owner);
+			(void)printf("%s stays on %s, which has a lower penalty for failing probes "
+			             "than the resumed node\n",
+			             name, owner);
 		else if (move_back(options, name, node, true) != EXIT_DONE)
 			result = EXIT_REFUSED;
 	}

@@ -11,9 +11,9 @@
 #include "daemon/io/wait.h"
 
 static const struct cli_option voters_option = {
-    .name = "--voters", .value = "MEMBER,...", .help = "the members that are to vote"};
+    .name = "--voters", .value = "MEMBER,...", .help = "the members that will be the only voters"};
 static const struct cli_option others_are_off_option = {
-    .name = "--others-are-off", .help = "you have made sure that the other members are off"};
+    .name = "--others-are-off", .help = "confirm that the other members are powered off"};
 
 enum { ASK_AGAIN_MS = 50 };
 
@@ -28,24 +28,25 @@ static void print_plan(const cJSON *plan, bool are_off)
 
 	(void)printf("The voters will be: %s\n", json_string(plan, "voters", "?"));
 	if (risk != NULL && others != NULL)
-		(void)printf("This is not safe by itself: %s.\n", risk);
+		(void)printf("Forcing quorum is not safe by itself: %s.\n", risk);
 	if (others == NULL)
 		(void)printf("Guaranteed: no role has two owners, as there is no other member.\n");
 	else if (risk != NULL || are_off)
 		(void)printf("These members must be off now, and start again with `failoverd run "
 		             "--join`: %s\n"
 		             "Guaranteed: no role has two owners, if that is so.\n"
-		             "Not guaranteed: anything, while one of them runs that was not "
-		             "started that way.\n",
+		             "Not guaranteed: anything, while one of those members runs without "
+		             "having been started with --join.\n",
 		             others);
 	else
 		(void)printf(
-		    "The others are not a majority without these voters.\n"
+		    "The other members are not a majority without the new voters.\n"
 		    "Guaranteed: no role has two owners, and no operator's command is lost.\n"
-		    "Not guaranteed: either, if quorum is forced on another side as well.\n");
+		    "Not guaranteed: either of these, if quorum is also forced in another part of "
+		    "the cluster.\n");
 	if (risk != NULL)
-		(void)printf(
-		    "In any case, commands that the new voters do not know of are lost.\n");
+		(void)printf("In any case, earlier operator commands that the new voters do not "
+		             "know of are lost.\n");
 }
 
 /* Polls the status until the new voter set is in effect; the daemon reports no event for that. */
@@ -66,10 +67,10 @@ static enum exit_code wait_until_open(const struct options *options, double forc
 			(void)printf("The new voter set is in effect. The other members get their "
 			             "votes back when they return.\n");
 		if (is_late)
-			(void)fprintf(
-			    stderr, "failoverd: %s: %s\n", ACTION,
-			    json_string(generation, "text",
-			                "the new voter set is not stored yet: see the log"));
+			(void)fprintf(stderr, "failoverd: %s: %s\n", ACTION,
+			              json_string(generation, "text",
+			                          "the new voter set is not stored on disk yet, so "
+			                          "it is not in effect: see the log"));
 		cJSON_Delete(status);
 		if (result != EXIT_DONE || is_open || is_late)
 			return is_late ? EXIT_REFUSED : result;

@@ -22,7 +22,7 @@ static const struct cli_option all_option = {.name = "--all",
 static const struct cli_option verbose_option = {.name = "--verbose",
                                                  .help = "with --all: every line, including votes"};
 static const struct cli_option since_option = {
-    .name = "--since", .value = "TIME", .help = "only what happened since then: 10m, 03:12"};
+    .name = "--since", .value = "TIME", .help = "only entries since TIME, such as 10m or 03:12"};
 
 enum {
 	/* The time limit for fetching a whole journal over a slow link. */
@@ -312,7 +312,7 @@ static enum exit_code print_own(struct history *history, const struct options *o
 	add_journal(history, NULL, document, 0);
 	const enum exit_code result = print_all(history, options);
 	if (damaged > 0)
-		(void)command_fail(options, "%u damaged line%s skipped", damaged,
+		(void)command_fail(options, "%u damaged line%s of the journal skipped", damaged,
 		                   damaged == 1 ? "" : "s");
 	cJSON_Delete(document);
 	return result;
@@ -338,7 +338,7 @@ static enum exit_code print_members(struct history *history, const struct option
 		const char *name = json_string(member, "name", "?");
 
 		if (!json_is(member, "ok"))
-			(void)command_fail(options, "no journal from %s: %s", name,
+			(void)command_fail(options, "cannot get the journal from %s: %s", name,
 			                   json_string(member, "error", "no answer"));
 		else if (history->count < MEMBERS_MAX)
 			add_journal(history, name, json_get(member, "document"),

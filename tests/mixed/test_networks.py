@@ -60,7 +60,9 @@ def test_a_node_starts_and_reloads_without_a_network_and_uses_it_when_it_comes(n
     node.wait_up("app", timeout=PATIENCE)
     node.wait_heard(False, True)
     _, text = node.failoverd("check", options=("config", "key", "state-dir", "run-dir"))
-    assert "uses its other networks" in text and not re.search("MISSING +address", text), text
+    assert "uses its other heartbeat networks" in text and not re.search(
+        "MISSING +address", text
+    ), text
     code, text = node.failoverd("reload")
     assert code == 0, text
     node.switch.carrier("alpha", True, network=0)

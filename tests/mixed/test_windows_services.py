@@ -89,7 +89,7 @@ def test_one_command_fixes_what_check_finds(node):
     before = node.failoverd("check")
     assert (
         f"{SQL} is also started by Windows (start type, start type of its dependant Agent), "
-        "on any node: failoverd service fix"
+        "even on nodes without the role: failoverd service fix"
     ) in before
     assert "iis-pool:Shop is also started by IIS" in before
     assert "Agent: start type changed from Automatic to Manual" in node.failoverd("service", "fix")

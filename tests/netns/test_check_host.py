@@ -60,4 +60,4 @@ def test_unsigned_queries_are_named_for_a_keytab(make):
             )
         ],
     ).checked("alpha")
-    assert "one queries: keytab signs only updates" in out and "two queries" not in out, out
+    assert "one queries: a keytab signs only DNS updates" in out and "two queries" not in out, out

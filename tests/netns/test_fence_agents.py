@@ -170,7 +170,10 @@ def test_a_message_that_is_in_the_slot_already_does_not_shorten_the_wait(sbd, ke
             {"timeout": "3m", "watchdog": 120},
             "msgwait is 120 s and the sbd watchdog timeout is 120 s",
         ),
-        ({"timeout": "3m", "agent": "link", "early_status": "yes"}, "the status of sbd proves"),
+        (
+            {"timeout": "3m", "agent": "link", "early_status": "yes"},
+            "the status of sbd does not prove",
+        ),
     ],
     ids=str,
 )
@@ -273,15 +276,15 @@ def test_a_heuristic_in_front_of_the_real_agent_is_no_fencing(make, tmp_path):
         "an agent has run",
     )
     assert cluster.owner("web", other) != other
-    assert f"MISSING  fence {owner}: fence_heuristics_ping only" in cluster.checked(other)
+    assert f"MISSING  fence {owner}: agent fence_heuristics_ping only" in cluster.checked(other)
 
 
 @pytest.mark.parametrize(
     "keys, words",
     [
-        ({"delay": 60}, "MISSING  fence alpha: delay and power_wait take 60 s"),
+        ({"delay": 60}, "MISSING  fence alpha: the options delay and power_wait take 60 s"),
         ({"delay": 5}, "warning  fence alpha: two nodes without a witness already take turns"),
-        ({"pcmk_delay_max": 10}, "warning  fence alpha: pcmk_delay_max has no effect"),
+        ({"pcmk_delay_max": 10}, "warning  fence alpha: fence option pcmk_delay_max has no effect"),
     ],
     ids=str,
 )

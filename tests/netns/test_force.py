@@ -51,11 +51,11 @@ def test_a_minority_is_forced_and_the_others_return(make, calm):
         plan
         == """\
 The voters will be: gamma
-This is not safe by itself: the others may be a majority, or hold a role without one.
+Forcing quorum is not safe by itself: the others may be a majority, or hold a role without one.
 These members must be off now, and start again with `failoverd run --join`: alpha, beta
 Guaranteed: no role has two owners, if that is so.
-Not guaranteed: anything, while one of them runs that was not started that way.
-In any case, commands that the new voters do not know of are lost.
+Not guaranteed: anything, while one of those members runs without having been started with --join.
+In any case, earlier operator commands that the new voters do not know of are lost.
 """
     )
     assert force(cluster, "gamma", "gamma", "--others-are-off", "--dry-run") == (0, plan, "")
@@ -165,7 +165,9 @@ def test_half_of_the_voters_are_forced_while_the_others_live(make):
 
     code, out, err = force(cluster, "beta", "beta")
 
-    assert code == 0 and "The others are not a majority without these voters." in out, out + err
+    assert code == 0 and "The other members are not a majority without the new voters." in out, (
+        out + err
+    )
     cluster.probe("web").wait_owner("beta")
     cluster.heal()
     cluster.wait_voters(*cluster.nodes)

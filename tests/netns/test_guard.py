@@ -366,7 +366,10 @@ def test_status_tells_a_guard_without_a_worker_from_no_daemon(make, tmp_path):
     cluster, _ = in_cleanup(make, tmp_path)
     code, out, err = cluster.command("alpha", "status")
     (tmp_path / "go").touch()
-    assert code == 4 and "is starting a worker or stopping resources" in err, out + err
+    assert (
+        code == 4
+        and "of failoverd is still starting its worker process or stopping resources" in err
+    ), out + err
 
 
 def test_a_second_signal_ends_a_cleanup_that_hangs_and_names_what_is_left(make, tmp_path):

@@ -207,7 +207,7 @@ def test_check_finds_a_port_that_is_taken(balanced):
         _, text = member.host.run([member.binary, "check", *member.options()])
         return next(line for line in text.splitlines() if "lb port" in line)
 
-    assert "the role is here" in row("alpha") and "is free" in row("beta")
+    assert "this node runs the role" in row("alpha") and "is free" in row("beta")
     take_port(cluster, "beta")
     assert row("beta").lower().startswith("missing") and "already in use" in row("beta")
 

@@ -224,14 +224,16 @@ def test_networks_that_are_one_for_this_host_are_told_by_check(make):
     assert "leave through" not in before and "share the interface" not in before, before
     beta.host.ip(f"route add {cluster.switch.ports['alpha'][1].ipv4}/32 dev eth0")
     other = beta.host.run(check)[1]
-    assert "over network 2" in other and "leave through eth0, not through eth1" in other, other
+    assert (
+        "over network 2" in other and "leave through interface eth0, not through eth1" in other
+    ), other
     beta.host.ip(
         f"route del {cluster.switch.ports['alpha'][1].ipv4}/32 dev eth0",
         f"addr del {second}/24 dev eth1",
         f"addr add {second}/24 dev eth0",
     )
     shared = beta.host.run(check)[1]
-    assert "networks 1 and 2 share the interface eth0 here" in shared, shared
+    assert "networks 1 and 2 share the interface eth0 on this host" in shared, shared
 
 
 def test_a_member_runs_on_the_networks_that_it_has(make):
@@ -245,7 +247,7 @@ def test_a_member_runs_on_the_networks_that_it_has(make):
 
     alpha.ip(f"addr del {own}/24 dev eth1")
     checked = " ".join(cluster.checked("alpha").split())
-    assert "the daemon uses its other networks" in checked, checked
+    assert "the daemon uses its other heartbeat networks" in checked, checked
     cluster.boot()
     for verb in "add", "del", "add":
         is_down = verb == "add"

@@ -212,4 +212,7 @@ def test_the_test_of_the_agents_asks_for_both_outlets(make, tmp_path):
 @pytest.mark.parametrize("second, is_asked", [("left", True), ("right", False)])
 def test_one_of_two_outlets_is_never_asked_for_proof(make, tmp_path, second, is_asked):
     cluster = outlets(make, tmp_path, "left", second, early_status="yes")
-    assert ("asked as soon as the node is silent" in cluster.checked("beta")) == is_asked
+    assert (
+        "the node's power status is queried as soon as its heartbeats stop"
+        in cluster.checked("beta")
+    ) == is_asked

@@ -65,7 +65,7 @@ def test_a_member_with_another_file_and_clock_is_found(asked):
         "+ watchdog_device = /dev/other",
     ]
     assert 89e6 < beta["clock_ahead_us"] < 91e6
-    assert any("beta: the time of day is 9" in text for text in found(document, "warnings"))
+    assert any("beta: this member's clock is 9" in text for text in found(document, "warnings"))
 
     assert asked.command("alpha", "config", "diff", "gamma")[0] == 0
     code, out, _ = asked.command("alpha", "config", "diff", "beta")
@@ -128,9 +128,12 @@ def test_links_that_work_in_one_direction_are_found(asked):
 
     def is_found():
         document = check_all(asked, "beta")[1]
-        return "w1: alpha is not heard there" in found(
-            document, "problems"
-        ) and "gamma: no other member is heard there on network 2" in found(document, "warnings")
+        return (
+            "w1: this member receives no heartbeats from alpha on any network"
+            in found(document, "problems")
+            and "gamma: this member receives no heartbeats from any other member on network 2"
+            in found(document, "warnings")
+        )
 
     asked.wait_for(is_found, "beta tells of both")
     code, document = check_all(asked, "alpha")

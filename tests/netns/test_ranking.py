@@ -93,7 +93,10 @@ def test_the_role_goes_to_the_best_node_and_stays_up_when_the_probe_fails_everyw
     set_file(cluster, "up", False, "alpha")
     cluster.wait_up("web", "beta", seen_by="w1")
     cluster.probe("web").wait_owner("beta", 10)
-    cause = "beta had a lower penalty than alpha, which had 10: gateway: probe file "
+    cause = (
+        "beta had a lower penalty for failing probes than alpha, which had a penalty of "
+        "10: gateway: probe file "
+    )
     cluster.wait_for(
         lambda: cause in cluster.must("w1", "why", "web"), lambda: cluster.must("w1", "why", "web")
     )
@@ -273,7 +276,10 @@ def test_why_names_the_penalty_of_a_follower_and_none_that_has_gone(make, tmp_pa
     cluster.must("alpha", "maintenance", "web", "--end")
     set_file(cluster, "b", False, "alpha")
     cluster.wait_up("log", "beta")
-    cause = "beta had a lower penalty than alpha, which had 3 for log: b: probe file "
+    cause = (
+        "beta had a lower penalty for failing probes than alpha, which had a penalty of 3 "
+        "for log: b: probe file "
+    )
     cluster.wait_for(
         lambda: cause in cluster.must("w1", "why", "web"), lambda: cluster.must("w1", "why", "web")
     )

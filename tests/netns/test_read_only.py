@@ -34,7 +34,9 @@ def said(cluster, *words):
 
 @pytest.mark.keys(role="with_replica")
 def test_the_address_changes_sides_and_leaves_a_replica_that_does_not_replay(cluster):
-    assert "db-read then goes to a current replica" in said(cluster, "move", ROLE, "--dry-run")
+    assert "db-read will then move to a node with a current replica" in said(
+        cluster, "move", ROLE, "--dry-run"
+    )
     cluster.must("w1", "move", ROLE, "beta", "--wait", timeout=PATIENCE)
     assert is_served_by_a_replica(cluster, "alpha")
     assert "a current replica of db is preferred" in said(cluster, "why", READER)

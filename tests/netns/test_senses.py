@@ -83,7 +83,8 @@ def test_another_station_that_claims_the_address_is_counted_answered_and_shown(m
     assert conflicts["station"] == station.strip()
     assert any(station.strip() in warning for warning in cluster.status("alpha").json["warnings"])
     assert (
-        f"web-ip is not free: MAC address {station.strip()}" in cluster.command("alpha", "check")[1]
+        f"web-ip is not free: another host, with MAC address {station.strip()}"
+        in cluster.command("alpha", "check")[1]
     )
     prober.wait_owner("alpha")
     assert cluster.log("alpha").count("claims 10.77.0.100") == 1, "and not each time"

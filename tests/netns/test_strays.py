@@ -42,7 +42,7 @@ def test_an_address_on_a_standby_is_told_everywhere_and_never_answered(make, vip
     cluster.wait_for(lambda: tells(cluster, "w1", "web-ip: runs on beta"), "w1 tells of it")
     assert f"{address} is on interface {interface} of this host" in cluster.log("beta")
     out = cluster.command("beta", "check")[1]
-    assert f"web-ip: its address is on interface {interface} of this host" in out
+    assert f"web-ip: the virtual address is on interface {interface} of this host" in out
     cluster.pass_time(1)
     if has_gate:
         assert set(knocker.stop().values()) == {0}, "beta never answers"
@@ -138,7 +138,7 @@ def test_roles_with_the_same_command_are_no_strays(make):
     ).boot()
     alpha = cluster.members["alpha"]
     check = [paths.FAILOVERD, "check", *alpha.options("config", "key", "state-dir", "run-dir")]
-    told = "runs the same command although this host does not own its role"
+    told = "runs the resource's start command although this host does not own the resource's role"
     assert told not in alpha.host.run(check)[1]
     cluster.must("w1", "stop", "web")
     cluster.must("w1", "stop", "mail")

@@ -115,7 +115,9 @@ def test_pauses_of_the_host_count_although_no_heartbeat_was_late(make):
             check.send_signal(number)
             cluster.pass_time(0.3)
     text = check.communicate()[0]
-    assert float(re.search(r"pauses of this host: ([\d.]+) ms", text)[1]) > 250, text
+    assert (
+        float(re.search(r"pauses of this host \(scheduling delays\): ([\d.]+) ms", text)[1]) > 250
+    ), text
     assert re.search(r"fast +200ms +[1-9]\d* times?$", text, re.M), text
     assert re.search(r"ultra +36ms +[1-9]\d* times? or more$", text, re.M), text
     assert float(re.search(r"lease = (\d+)ms", text)[1]) > 250, text

@@ -95,7 +95,10 @@ def test_a_node_without_quorum_does_not_claim_to_know_the_owner(scene):
     cluster = scene.boot(Role("web", resources={"app": scene.process("app")}))
     cluster.isolate("beta")
     cluster.wait_for(lambda: cluster.status("beta").role("web")["owner_unknown"], "no quorum")
-    assert cluster.command("beta", "am-i", "web")[1] == "no: no quorum here; the owner is unknown\n"
+    assert (
+        cluster.command("beta", "am-i", "web")[1]
+        == "no: this node has no quorum, so the role's owner is unknown\n"
+    )
 
 
 def test_a_node_that_leaves_the_retries_to_the_last_owner_shows_its_own_time(make):

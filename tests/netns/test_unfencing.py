@@ -110,7 +110,10 @@ def test_a_fenced_node_stays_off_the_disk_until_it_is_back_in_the_cluster(disk):
     cluster = lab.cluster.boot()
     lab.wait_ready("beta")
     assert lab.keys() == ["alpha", "beta"]
-    assert "ok       fence alpha: fabric_agent.sh: this node is unfenced" in lab.check("alpha")[1]
+    assert (
+        "ok       fence alpha: fabric_agent.sh: this node is unfenced and has access to "
+        "its storage" in lab.check("alpha")[1]
+    )
 
     cluster.isolate("alpha")
     cluster.wait_up("web", "beta")
@@ -290,7 +293,10 @@ def test_real_agents_are_known_by_their_metadata_under_another_name(disk, tmp_pa
     (tmp_path / "disks").symlink_to(f"/usr/sbin/{agent}")
     lab = disk(fence="never", keys={"agent": tmp_path / "disks"})
     code, text = lab.check("alpha")
-    assert code != 0 and "disks needs unfencing and does not power the node off" in text, text
+    assert (
+        code != 0
+        and "disks only cuts off access to storage and does not power the node off" in text
+    ), text
 
 
 def test_a_reload_of_the_owner_keeps_the_role_even_if_unfencing_fails(disk):
@@ -325,7 +331,10 @@ def test_the_role_waits_for_every_lease_and_release_of_an_owner_that_is_only_cut
 def test_a_missing_key_is_no_proof_that_the_owner_is_off(disk):
     lab = disk(fence="on-proof", keys={"early_status": "yes"})
     code, text = lab.check("beta")
-    assert code != 0 and "MISSING  fence alpha: fabric_agent.sh needs unfencing" in text, text
+    assert (
+        code != 0
+        and "MISSING  fence alpha: fabric_agent.sh only cuts off access to storage" in text
+    ), text
     for name in ("alpha", "beta"):
         (lab.place / f"{name}.key").touch()
     lab.cluster.boot().wait_log("beta", "does not power the node off")

@@ -159,7 +159,12 @@ def test_a_lost_carrier_is_told(make):
     cluster.wait_up("web", "beta", seen_by="beta")
     cluster.switch.carrier("alpha", True)
     cluster.settle()
-    tell(cluster, "alpha", "web", "alpha cannot run it: interface eth0 is down or has no carrier")
+    tell(
+        cluster,
+        "alpha",
+        "web",
+        "alpha cannot run the role: interface eth0 is down or has no carrier",
+    )
     capture(cluster, "carrier-lost", "web")
 
 
@@ -184,7 +189,7 @@ def test_a_timing_that_is_too_short_is_told(make):
     cluster.switch.throttle("alpha", None)
     cluster.settle()
     for member in "alpha", "beta":
-        tell(cluster, member, "web", "the timing is too short: votes reached alpha too late")
+        tell(cluster, member, "web", "the lease is too short: votes reached alpha too late")
     show(cluster, "alpha", "web", r"last votes: .* \d+ ms ago \(took \d{4} ms\)")
     capture(cluster, "timing-too-short", "web")
 
@@ -542,7 +547,7 @@ def test_a_failed_stop_is_named_as_the_cause(make, tmp_path):
     cluster = make(timing="lan", roles=[Role("web", resources={"db": db})]).boot()
     stuck.touch()
     cluster.command("w1", "move", "web", "beta")
-    words = "its stop failed on alpha: resource db: stop exited with status 1"
+    words = "stopping the role failed on alpha: resource db: stop exited with status 1"
     tell(cluster, "w1", "web", words)
     problems = cluster.status("w1").json["problems"]
     assert "web has no owner until its stop on alpha succeeds" in problems

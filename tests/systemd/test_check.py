@@ -50,8 +50,8 @@ def other(web):
 )
 def test_check_finds_a_service_that_the_host_starts_at_boot(other, resource):
     told = (
-        "MISSING  other service: other.service is also started by multi-user.target, on any "
-        "node: systemctl disable other.service"
+        "MISSING  other service: other.service is also started by multi-user.target, even "
+        "on nodes without the role: systemctl disable other.service"
     )
     assert told not in rows(other, resource)
     other.systemctl("beta", "enable", "other.service")
@@ -75,7 +75,8 @@ def test_check_finds_a_service_that_runs_already(other, resource):
 def test_check_finds_a_service_that_was_started_on_a_node_that_does_not_own_its_role(web):
     """Its role is on alpha."""
     told = (
-        "warning  app service: copy.service runs although this host does not own its role: "
+        "warning  app service: copy.service runs although this host does not own the "
+        "resource's role: "
         "systemctl stop copy.service"
     )
     web.containers["beta"].must("systemd-run", "--unit", "copy", "/bin/sleep", "infinity")
@@ -83,7 +84,7 @@ def test_check_finds_a_service_that_was_started_on_a_node_that_does_not_own_its_
         assert told in web.command("beta", "check")[1].splitlines()
     finally:
         web.systemctl("beta", "stop", "copy")
-    assert "does not own its role" not in web.command("beta", "check")[1]
+    assert "does not own the resource's role" not in web.command("beta", "check")[1]
 
 
 @pytest.mark.parametrize(
@@ -99,8 +100,8 @@ def test_check_finds_a_service_however_it_is_started(other, start):
     other.systemctl("beta", "enable", "other.service")
     resource = f"type = script\nuser = root\nstart = {start}\nstop = /bin/true\n"
     assert (
-        "MISSING  other service: other.service is also started by multi-user.target, on any "
-        "node: systemctl disable other.service"
+        "MISSING  other service: other.service is also started by multi-user.target, even "
+        "on nodes without the role: systemctl disable other.service"
     ) in rows(other, resource)
 
 
@@ -122,7 +123,8 @@ def test_check_finds_a_service_that_a_socket_starts(other):
     )
     other.systemctl("beta", "daemon-reload")
     told = (
-        "MISSING  other service: other.service is also started by other.socket, on any node: "
+        "MISSING  other service: other.service is also started by other.socket, even on "
+        "nodes without the role: "
         "systemctl disable other.socket"
     )
     try:
@@ -135,7 +137,10 @@ def test_check_finds_a_service_that_a_socket_starts(other):
 
 
 def test_check_finds_that_a_service_does_not_exist(web):
-    assert "MISSING  other service: there is no other.service on this host" in rows(web, AS_SCRIPT)
+    assert (
+        "MISSING  other service: there is no other.service on this host: install the "
+        "service, or correct its name" in rows(web, AS_SCRIPT)
+    )
 
 
 def test_check_says_that_only_root_may_start_services(other):
@@ -150,7 +155,7 @@ def test_check_says_that_only_root_may_start_services(other):
 
 def test_check_finds_a_program_that_needs_its_set_user_id_bit(web):
     row = (
-        "warning  other: /bin/su cannot become another user in the sandbox of the unit, where "
+        "warning  other: /bin/su cannot become another user in failoverd's systemd sandbox, where "
         "set-user-ID bits have no effect; use the key 'user' instead"
     )
     resource = "type = process\ncommand = /bin/su sam -c true\n"
@@ -216,7 +221,7 @@ def test_check_adds_up_the_stops_of_a_role(web):
     text = shell.must("cat", "/etc/failoverd/failoverd.ini")
     text += ROLE.replace("= other", "= other, more")
     told = (
-        "warning  role other: its resources may take 130s to stop, but TimeoutStopSec of "
+        "warning  role other: the role's resources may take 130s to stop, but TimeoutStopSec of "
         "failoverd.service is 2m: "
     )
     for timeout, warns in (("60s", True), ("50s", False)):
@@ -231,7 +236,10 @@ def test_check_finds_that_a_daemon_that_runs_could_not_read_its_key_again(web):
         code, out, _ = web.command("beta", "check")
     finally:
         web.containers["beta"].must("chmod", "640", "/etc/failoverd/node.key")
-    assert code == 1 and "MISSING  files: the daemon would not start again: " in out, out
+    assert (
+        code == 1
+        and "MISSING  files: the daemon would not start again, because it cannot read " in out
+    ), out
 
 
 def test_check_finds_a_process_that_runs_already(other):
@@ -248,7 +256,8 @@ def test_check_finds_a_process_that_runs_already(other):
     try:
         pid = shell.must("pgrep", "-f", DAEMON).strip()
         assert (
-            f"warning  other process: process {pid} runs the same command although the daemon "
+            f"warning  other process: process {pid} runs the resource's start command although "
+            "the daemon "
             "is not running"
         ) in rows(other, AS_PROCESS, "stop")
     finally:
@@ -277,8 +286,8 @@ def bridge_port(web):
     [
         (
             "port9",
-            "MISSING  other: interface port9 is a port of a bridge or bond: its role cannot run "
-            "here; use the bridge or bond instead",
+            "MISSING  other: interface port9 is a port of a bridge or bond, so the role cannot "
+            "run here; put the virtual address on the bridge or bond instead",
         ),
         ("br9", "ok       other: br9"),
     ],
@@ -304,7 +313,8 @@ def test_check_asks_in_the_sandbox_of_the_unit_also_while_it_is_stopped(other):
     resource = "type = process\ncommand = /home/daemon infinity\n"
     other.containers["beta"].must("cp", DAEMON, "/home/daemon")
     hidden = (
-        "MISSING  other command: /home/daemon: hidden by the unit (ProtectHome=); allow it "
+        "MISSING  other command: /home/daemon: hidden by ProtectHome= in failoverd's "
+        "systemd unit; allow access "
         "in a drop-in with ProtectHome=no"
     )
     fine = "ok       other command: /home/daemon"
@@ -320,7 +330,8 @@ def test_check_asks_in_the_sandbox_of_the_unit_also_while_it_is_stopped(other):
 def test_check_says_that_a_drop_in_needs_a_restart(web):
     def told():
         return (
-            "\nwarning  unit: changed since the daemon started, " in web.command("beta", "check")[1]
+            "\nwarning  unit: the systemd unit has changed since the daemon started, "
+            in web.command("beta", "check")[1]
         )
 
     assert not told()
@@ -343,8 +354,8 @@ def test_check_finds_a_log_that_the_sandbox_of_the_unit_makes_read_only(other):
     shell.must("install", "-d", "-o", "failoverd-services", "/var/log/other")
     resource = f"type = process\ncommand = /bin/sh -c 'exec {DAEMON} 9 >>/var/log/other/log'\n"
     denied = (
-        "MISSING  other log: /var/log/other/log: read-only file system; if it is the "
-        "sandbox of the unit, allow it in a drop-in with ReadWritePaths="
+        "MISSING  other log: /var/log/other/log: read-only file system; if failoverd's "
+        "systemd sandbox is the cause, allow writing in a drop-in with ReadWritePaths="
     )
     assert denied in rows(other, resource, "start")
     assert denied in rows(other, resource, "stop")
@@ -407,7 +418,10 @@ def test_check_tries_a_file_that_only_root_can_read(web):
         out = shell.must("sh", "-c", f"cd /root && {PROGRAM} check --config try.ini")
     finally:
         shell.must("rm", "/root/try.ini")
-    assert out.startswith("try.ini is beta of cluster ") and "in the sandbox of the unit" in out
+    assert (
+        out.startswith("try.ini is beta of cluster ")
+        and "in the sandbox of failoverd's systemd unit" in out
+    )
 
 
 @pytest.mark.parametrize(
@@ -416,7 +430,8 @@ def test_check_tries_a_file_that_only_root_can_read(web):
         ("10.77.0.131", "ok       other: eth0"),
         (
             "10.88.9.9",
-            "ok       other: eth0, which has its own addresses in networks other than 10.88.9.9/24",
+            "ok       other: interface eth0, whose own addresses are in other subnets than the "
+            "virtual address 10.88.9.9/24",
         ),
         (
             "10.99.0.127",
@@ -440,8 +455,9 @@ def test_check_compares_an_address_with_those_of_the_interface(web, address, tol
         ("operators", "ok       group: operators"),
         (
             "staff",
-            "MISSING  group: the daemon is not in group staff and cannot give it its control "
-            "socket: SupplementaryGroups=staff in a drop-in of the unit",
+            "MISSING  group: the daemon is not in group staff and cannot give that group "
+            "access to the control socket: set SupplementaryGroups=staff in a drop-in for "
+            "failoverd.service",
         ),
         ("nobodys", "MISSING  group: group nobodys does not exist on this host"),
     ],
@@ -467,7 +483,10 @@ def test_check_changes_nothing_while_the_unit_is_stopped(web):
     before = shell.must(*look)
     code, out, err = web.command("beta", "check")
     assert code == 0, out + err
-    assert "ok       user: everything is checked as the user and in the sandbox of the unit" in out
+    assert (
+        "ok       user: everything is checked as the user and in the sandbox of "
+        "failoverd's systemd unit" in out
+    )
     assert shell.must(*look) == before
 
 
@@ -476,7 +495,7 @@ def test_check_asks_in_a_sandbox_that_a_drop_in_has_emptied(web):
     web.systemctl("beta", "stop", UNIT)
     with drop_in(web, (paths.ROOT / "scripts/systemd/drop-ins/ocf.conf").read_text()):
         _, out, err = web.command("beta", "check")
-    assert "in the sandbox of the unit" in out, out + err
+    assert "in the sandbox of failoverd's systemd unit" in out, out + err
 
 
 def test_status_says_what_check_finds_later(web):
@@ -487,7 +506,10 @@ def test_status_says_what_check_finds_later(web):
         place,
         text="[Service]\nExecStart=/bin/sleep infinity\n[Install]\nWantedBy=multi-user.target\n",
     )
-    found = "check: app service: late.service is also started by multi-user.target, on any node"
+    found = (
+        "check: app service: late.service is also started by multi-user.target, even on "
+        "nodes without the role"
+    )
     try:
         web.systemctl("beta", "enable", "late.service")
         web.systemctl("beta", "restart", UNIT)
@@ -531,7 +553,7 @@ def unit(other):
 def test_check_finds_a_unit_that_systemd_restarts_by_itself(unit):
     told = (
         "warning  other unit: the host restarts other.service by itself, even after the "
-        "role has left: set Restart=no with systemctl edit other.service"
+        "role has moved to another node: set Restart=no with systemctl edit other.service"
     )
     assert told not in rows(unit, AS_SERVICE)
     edit_unit(unit, "Restart=on-failure")
@@ -540,7 +562,8 @@ def test_check_finds_a_unit_that_systemd_restarts_by_itself(unit):
 
 def test_check_finds_a_unit_that_has_changed_without_a_reload(unit):
     told = (
-        "warning  other unit: the files of other.service have changed and are not in effect: "
+        "warning  other unit: the unit files of other.service have changed, and the "
+        "changes are not in effect: "
         "systemctl daemon-reload"
     )
     unit.systemctl("beta", "start", "other.service")  # else systemd reads it anew when asked
@@ -552,8 +575,8 @@ def test_check_finds_a_unit_that_has_changed_without_a_reload(unit):
 def test_check_finds_a_unit_that_only_stands_for_others(unit):
     edit_unit(unit, "ExecStart=\nExecStart=/bin/true\nType=oneshot")
     assert (
-        "MISSING  other unit: other.service starts nothing itself; set unit to the instance "
-        "that does, see systemctl list-units 'other@*'"
+        "MISSING  other unit: other.service starts nothing itself; set the key unit to the "
+        "instance that runs the service, see systemctl list-units 'other@*'"
     ) in rows(unit, AS_SERVICE)
 
 
@@ -571,7 +594,8 @@ def test_check_finds_a_unit_by_another_name_or_masked(unit):
         unit.systemctl("beta", "daemon-reload")
     try:
         assert (
-            "MISSING  other unit: nothing can start alias.service: systemctl unmask alias.service"
+            "MISSING  other unit: nothing can start alias.service, because it is masked or "
+            "disabled: systemctl unmask alias.service"
         ) in rows(unit, "type = service\nunit = alias\n")
     finally:
         shell.must("rm", place)

@@ -95,7 +95,7 @@ def install_quadlet(web):
 
 def advice(web):
     found = [row for row in rows(web, AS_SERVICE) if "is also started by" in row]
-    return found[0].partition("on any node: ")[2] if found else None
+    return found[0].partition("even on nodes without the role: ")[2] if found else None
 
 
 def plan(web):

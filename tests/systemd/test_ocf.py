@@ -94,7 +94,7 @@ def test_check_says_what_agents_lack_and_what_else_mounts_their_disk(web):
     words = with_agent(web, "Filesystem", "data", "param.directory = /srv/data\n")
     shell.must("tee", "-a", "/etc/fstab", text="LABEL=data /srv/data ext4 defaults 0 2\n")
     _, out, _ = web.command(*words)
-    assert "warning  data agent: most agents need full root privileges" in out, out
+    assert "warning  data agent: most OCF agents need full root privileges" in out, out
     assert "MISSING  data agent: /etc/fstab mounts /srv/data when this host boots" in out, out
     shell.must("sed", "-i", "s/defaults/defaults,noauto/", "/etc/fstab")
     assert "/etc/fstab" not in web.command(*words)[1]

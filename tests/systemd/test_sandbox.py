@@ -246,7 +246,9 @@ def test_check_warns_that_the_sendmail_of_postfix_fails_in_the_sandbox(hosts, co
     )
     _, rows = hosts.check("beta", with_notify(hosts, f"notify = {command}"))
     assert any(
-        row.startswith("warning  cluster: /usr/sbin/sendmail cannot submit mail in the sandbox")
+        row.startswith(
+            "warning  cluster: /usr/sbin/sendmail cannot submit mail in failoverd's systemd"
+        )
         and "notify-mail" in row
         for row in rows
     )

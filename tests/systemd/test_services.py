@@ -417,7 +417,10 @@ def test_a_unit_that_is_stopped_by_hand_is_not_up_on_any_member(services):
         "the owner says who has stopped it",
         GRACE,
     )
-    assert services.command("alpha", "am-i", "slow")[:2] == (1, "no: slow-unit is not up here\n")
+    assert services.command("alpha", "am-i", "slow")[:2] == (
+        1,
+        "no: this node owns the role, but slow-unit is not up here\n",
+    )
     for name in services.members:
         services.wait_for(lambda n=name: says(n, pattern), f"{name} says so")
     services.systemctl("alpha", "start", "slow")

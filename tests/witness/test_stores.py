@@ -134,7 +134,8 @@ def test_init_refuses_a_store_that_ignores_conditions(node, password_file):
         done = node.init()
     assert done.returncode == 1
     assert (
-        "2 of two concurrent writes succeeded: with this store two nodes could own a role at "
+        "2 of two concurrent writes succeeded instead of exactly one: with this store as a "
+        "witness, two nodes could own a role at "
         "the same time"
     ) in done.stderr
 

@@ -210,14 +210,15 @@ static enum code open_socket(struct client **client, const char *run_dir, const 
 	const int64_t holder =
 	    code == CODE_NOT_FOUND && !made->connected ? client_lock_holder(run_dir) : 0;
 	if (holder < 0)
-		(void)error_set(
-		    error, code,
-		    "the daemon is not running, or is starting a worker: no answer at %s",
-		    made->path);
+		(void)error_set(error, code,
+		                "the daemon is not running, or is still starting its worker "
+		                "process: no answer at %s",
+		                made->path);
 	else if (holder > 0)
 		(void)error_set(error, code,
 		                "no answer at %s: process %" PRId64
-		                " is starting a worker or stopping resources; see the log",
+		                " of failoverd is still starting its worker process or stopping "
+		                "resources; see the log",
 		                made->path, holder);
 	*is_denied = made->failed == UV_EACCES || made->failed == UV_EPERM;
 	if (code == CODE_OK)
@@ -362,8 +363,8 @@ enum code client_receive(struct client *client, cJSON **answer, struct error *er
 		(void)uv_run(&client->loop, UV_RUN_DEFAULT);
 	}
 	if (found == NULL)
-		return error_set(error, CODE_INVALID, "the response at %s is not JSON",
-		                 client->path);
+		return error_set(error, CODE_INVALID,
+		                 "the daemon's response on socket %s is not JSON", client->path);
 	explain_refusal(found);
 	*answer = found;
 	return CODE_OK;

@@ -39,7 +39,7 @@ static void take(cJSON *places, const cJSON *answer)
 	if (!cJSON_IsObject(document)) {
 		(void)cJSON_AddStringToObject(
 		    place, "error",
-		    json_string(answer, "error", "the member's answer cannot be read"));
+		    json_string(answer, "error", "the member's answer is not valid JSON"));
 		cJSON_Delete(document);
 		return;
 	}

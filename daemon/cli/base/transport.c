@@ -86,8 +86,8 @@ int transport_run(const struct transport *transport, const char *member, const c
 		result = foreground_run(argv, pipes != NULL ? &streams : NULL, limit);
 	if (result == UV_ETIMEDOUT)
 		(void)fprintf(stderr,
-		              "failoverd: %s: the command for %s took too long and was killed; see "
-		              "--timeout\n",
+		              "failoverd: %s: the command for %s took too long and was killed; a "
+		              "longer --timeout gives it more time\n",
 		              transport->caller, member);
 	else if (result < 0)
 		(void)fprintf(stderr, "failoverd: %s: %s: %s\n", transport->caller, argv[0],

@@ -41,7 +41,7 @@ static const struct cloud {
     {"Oracle Cloud",
      {{FIRMWARE_ASSET_TAG, "OracleCloud.com"}},
      {"ocivip", "oci-"},
-     "add an agent or a script that assigns the secondary private IP to the owner"},
+     "add an agent or a script that assigns the secondary private IP to the role's owner"},
     {"Alibaba Cloud",
      {{FIRMWARE_VENDOR, "Alibaba Cloud"}, {FIRMWARE_PRODUCT, "Alibaba Cloud"}},
      {"aliyun"},
@@ -49,11 +49,11 @@ static const struct cloud {
     {"Hetzner",
      {{FIRMWARE_VENDOR, "Hetzner"}},
      {"hcloud", "hetzner", "FloatingIP"},
-     "add an agent or a script that assigns the floating IP or alias IP to the owner"},
+     "add an agent or a script that assigns the floating IP or alias IP to the role's owner"},
     {"DigitalOcean",
      {{FIRMWARE_VENDOR, "DigitalOcean"}},
      {"doctl", "digitalocean", "floatip"},
-     "add an agent or a script that assigns the reserved IP to the owner"},
+     "add an agent or a script that assigns the reserved IP to the role's owner"},
     /* OpenStack comes last, because other clouds are built on it. */
     {"OpenStack",
      {{FIRMWARE_PRODUCT, "OpenStack"}, {FIRMWARE_ASSET_TAG, "OpenStack"}},
@@ -99,7 +99,8 @@ static void check_role(struct check *check, const struct cloud *cloud, uint8_t i
 		means = tells_cloud(cloud, resource) ? resource : means;
 	}
 	if (has_address && means != NULL)
-		check_ok(check, row.text, "%s learns of the role's owner through resource %s",
+		check_ok(check, row.text,
+		         "the %s network learns which node owns the role through resource %s",
 		         cloud->name, means->name);
 	else if (has_address)
 		check_warning(

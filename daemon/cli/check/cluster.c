@@ -45,9 +45,11 @@ const char *check_disk_warning(const cJSON *member)
 	const cJSON *room = json_get(disk, "free_mib");
 
 	if (cJSON_IsNumber(room) && room->valuedouble < FREE_WARNS_MIB)
-		return "the state disk is almost full: journal and recording will have gaps";
+		return "the state disk is almost full: the journal and the event recording will "
+		       "have gaps";
 	if (json_double(disk, "sync_ms") > SYNC_WARNS_MS)
-		return "the state disk is slow: commands and some votes wait for it";
+		return "the disk of the state directory is slow, which delays operator commands "
+		       "and some votes";
 	return NULL;
 }
 
@@ -121,8 +123,8 @@ static void judge_sameness(const struct judge *judge, const char *name, const cJ
 
 	if (differs(document, judge, "voters")) {
 		(void)snprintf(text, sizeof text,
-		               "the voter set differs from that of %s: the two do not count each "
-		               "other's votes",
+		               "this member's set of voters differs from that of %s: the two "
+		               "members do not count each other's votes",
 		               judge->self_name);
 		add(judge->problems, name, text);
 	}
@@ -133,15 +135,17 @@ static void judge_sameness(const struct judge *judge, const char *name, const cJ
 	}
 	if (standing != VERSION_NEAR) {
 		(void)snprintf(text, sizeof text,
-		               "version %s there is too %s for most members: it owns a role only "
-		               "where no other node can",
+		               "failoverd version %s on this member is too %s for most members: "
+		               "this member gets a role only if no other node can run it",
 		               json_string(document, "version", "?"),
 		               standing == VERSION_TOO_OLD ? "old" : "new");
 		add(judge->warnings, name, text);
 	} else if (differs(document, judge, "version")) {
-		(void)snprintf(text, sizeof text, "version %s runs there, and %s on %s",
-		               json_string(document, "version", "?"),
-		               json_string(judge->self, "version", "?"), judge->self_name);
+		(void)snprintf(
+		    text, sizeof text,
+		    "the failoverd versions differ: this member runs %s, but %s runs on %s",
+		    json_string(document, "version", "?"), json_string(judge->self, "version", "?"),
+		    judge->self_name);
 		add(judge->warnings, name, text);
 	}
 }
@@ -155,16 +159,16 @@ static void judge_clock(const struct judge *judge, const char *name, const cJSON
 
 	if (ahead > CLOCK_WARNS_US || ahead < -CLOCK_WARNS_US) {
 		(void)snprintf(text, sizeof text,
-		               "the time of day is %.1f s %s that of %s: times in their logs do "
-		               "not match (leases do not depend on it)",
+		               "this member's clock is %.1f s %s that of %s: times in their logs "
+		               "do not match (leases do not depend on the time of day)",
 		               (ahead < 0 ? -ahead : ahead) / 1e6,
 		               ahead < 0 ? "behind" : "ahead of", judge->self_name);
 		add(judge->warnings, name, text);
 	}
 	if (slow > RATE_WARNS_PPM || slow < -RATE_WARNS_PPM) {
 		(void)snprintf(text, sizeof text,
-		               "a time daemon makes the clock run %.1f %% too %s; leases allow for "
-		               "1 %%: lower its slew rate",
+		               "a time daemon makes the clock run %.1f %% too %s, and leases "
+		               "tolerate only 1 %%: lower the time daemon's slew rate",
 		               (slow < 0 ? -slow : slow) / 1e4, slow < 0 ? "fast" : "slow");
 		add(judge->warnings, name, text);
 	}
@@ -208,8 +212,10 @@ static void judge_network(const struct judge *judge, const char *name, const cJS
 	char text[SENTENCE_BYTES];
 
 	if (is_off(judge, document, network)) {
-		(void)snprintf(text, sizeof text, "no other member is heard there on network %d",
-		               network + 1);
+		(void)snprintf(
+		    text, sizeof text,
+		    "this member receives no heartbeats from any other member on network %d",
+		    network + 1);
 		add(judge->warnings, name, text);
 		return;
 	}
@@ -222,7 +228,8 @@ static void judge_network(const struct judge *judge, const char *name, const cJS
 		if (path == NULL || cJSON_IsTrue(path) || !json_is(member, "ok") ||
 		    is_off(judge, json_get(member, "document"), network))
 			continue;
-		(void)snprintf(text, sizeof text, "%s is not heard there on network %d", whom,
+		(void)snprintf(text, sizeof text,
+		               "this member receives no heartbeats from %s on network %d", whom,
 		               network + 1);
 		add(judge->warnings, name, text);
 	}
@@ -242,7 +249,8 @@ static void judge_reachability(const struct judge *judge, const char *name, cons
 		cJSON_ArrayForEach(path, json_get(other, "paths")) heard += cJSON_IsTrue(path);
 		if (heard > 0 || !json_is(json_named(judge->members, whom), "ok"))
 			continue;
-		(void)snprintf(text, sizeof text, "%s is not heard there", whom);
+		(void)snprintf(text, sizeof text,
+		               "this member receives no heartbeats from %s on any network", whom);
 		add(judge->problems, name, text);
 	}
 	for (int network = 0; network < PATHS_MAX; network++)

@@ -46,11 +46,11 @@ static void check_file(struct check *check, const struct config_resource *resour
 			if (*next != '\0')
 				*next++ = '\0';
 			if (line_constructs(line, resource->interface))
-				check_warning(
-				    check, check_name(resource->name, "dnsmasq").text,
-				    "with 'constructor:' in %s, clients get addresses that expire "
-				    "within seconds; name the prefix in dhcp-range instead",
-				    path);
+				check_warning(check, check_name(resource->name, "dnsmasq").text,
+				              "with 'constructor:' in the dnsmasq file %s, clients "
+				              "get addresses that expire within seconds; name the "
+				              "prefix in dhcp-range instead",
+				              path);
 		}
 	free(text);
 }

@@ -36,20 +36,23 @@ static enum code probe_gate(const struct config *config, bool daemon_runs, struc
 
 	(void)daemon_runs;
 	if (!gatekeeper_is_needed(config)) {
-		(void)error_set(text, CODE_OK, "not needed: no role of this host has an address");
+		(void)error_set(text, CODE_OK,
+		                "not needed: no role of this host has a virtual address");
 		return CODE_OK;
 	}
 	if (config->gate == USE_OFF) {
 		(void)error_set(
-		    text, CODE_OK, "off: an address becomes silent when the daemon removes it%s",
-		    address_lifetime_is_possible(config->setup.timing) ? ", or expires" : "");
+		    text, CODE_OK,
+		    "off: a virtual address keeps answering until the daemon removes it%s",
+		    address_lifetime_is_possible(config->setup.timing) ? ", or until it expires"
+								       : "");
 		return CODE_OK;
 	}
 	code = gate_probe(text);
 	if (code == CODE_OK)
 		(void)error_set(text, CODE_OK,
-		                "supported: the kernel silences addresses and processes when their "
-		                "lease expires");
+		                "supported: the kernel blocks the traffic of a role's addresses "
+		                "and processes when its lease expires");
 	return code;
 }
 
@@ -59,12 +62,14 @@ static enum code probe_lifetime(const struct config *config, bool daemon_runs, s
 
 	(void)daemon_runs;
 	if (address_lifetime_is_possible(*timing))
-		(void)error_set(text, CODE_OK,
-		                "addresses expire in the kernel unless their lease is renewed");
+		(void)error_set(
+		    text, CODE_OK,
+		    "virtual addresses expire in the kernel unless their role's lease is renewed");
 	else
 		(void)error_set(text, CODE_OK,
-		                "none: the kernel counts address lifetimes in whole seconds, and "
-		                "lease + release is %s, less than 2s",
+		                "none: virtual addresses cannot expire by themselves, because the "
+		                "kernel counts their lifetimes in whole seconds, and lease + "
+		                "release is %s, less than 2s",
 		                span_string(span_plus(timing->lease, timing->release)).text);
 	return CODE_OK;
 }
@@ -76,7 +81,9 @@ static enum code probe_watchdog(const struct config *config, bool daemon_runs, s
 	enum code code;
 
 	if (config->watchdog == USE_OFF) {
-		(void)error_set(text, CODE_OK, "off: an owner whose kernel hangs is not reset");
+		(void)error_set(
+		    text, CODE_OK,
+		    "off: no watchdog resets this host if its kernel hangs while it owns a role");
 		return CODE_OK;
 	}
 	code = watchdog_fit(config->setup.timing, config->watchdog_timeout, &timeout, text);
@@ -84,12 +91,12 @@ static enum code probe_watchdog(const struct config *config, bool daemon_runs, s
 		code = platform_watchdog_query(config->watchdog_device, &facts, text);
 	if (code != CODE_OK)
 		return code;
-	(void)error_set(
-	    text, CODE_OK, "%s (%s) with %s%s", config->watchdog_device, facts.identity,
-	    span_string(timeout).text,
-	    facts.is_running && !daemon_runs
-		? "; it is armed although the daemon is not running: another program may use it"
-		: "");
+	(void)error_set(text, CODE_OK, "%s (%s) with %s%s", config->watchdog_device, facts.identity,
+	                span_string(timeout).text,
+	                facts.is_running && !daemon_runs
+	                    ? "; the watchdog is armed although the daemon is not running: another "
+	                      "program may be using it"
+	                    : "");
 	return CODE_OK;
 }
 
@@ -179,9 +186,10 @@ static enum code find_agent(const struct config_fence *fence, enum fence_purpose
 	if (code != CODE_OK)
 		return code;
 	agent_stdin_close(input);
-	(void)error_set(text, CODE_OK, "%s%s",
-	                purpose == FENCE_TO_ASK ? commands.status.words : commands.off.words,
-	                is_asked ? "; asked as soon as the node is silent" : "");
+	(void)error_set(
+	    text, CODE_OK, "%s%s",
+	    purpose == FENCE_TO_ASK ? commands.status.words : commands.off.words,
+	    is_asked ? "; the node's power status is queried as soon as its heartbeats stop" : "");
 	return CODE_OK;
 }
 
@@ -299,7 +307,8 @@ static void read_device(const struct config_fence *fence, const struct reader *r
 		run_agent(&as, (struct agent_order){.purpose = FENCE_TO_ASK}, answer);
 	else
 		*answer = (struct reply){
-		    .result.text = "the command that reads the disk's reservation is too long"};
+		    .result.text =
+			"cannot read the disk's SCSI reservation: the command line is too long"};
 }
 
 static bool is_reserved(const struct config_fence *fence, const struct reader *reader,
@@ -310,8 +319,8 @@ static bool is_reserved(const struct config_fence *fence, const struct reader *r
 	read_device(fence, reader, device, length, &answer);
 	if (!answer.is_reserved)
 		(void)error_set(why, CODE_NOT_FOUND,
-		                "%.*s is not reserved for registered nodes, so a fenced node can "
-		                "write to it: %s",
+		                "disk %.*s has no SCSI reservation for registered nodes, so a "
+		                "fenced node can write to it: %s",
 		                length, device,
 		                answer.last_line[0] != '\0' ? answer.last_line
 		                                            : answer.result.text);
@@ -323,7 +332,8 @@ static bool are_disks_reserved(const struct config_fence *fence, struct error *t
 {
 	const char *const all = option_find(&fence->options, "devices", "");
 
-	(void)error_set(text, CODE_OK, "%s: this node is unfenced", fence_agent_name(fence));
+	(void)error_set(text, CODE_OK, "%s: this node is unfenced and has access to its storage",
+	                fence_agent_name(fence));
 	for (size_t i = 0; i < sizeof readers / sizeof *readers; i++) {
 		if (strcmp(readers[i].agent, fence_agent_name(fence)) != 0 || all[0] == '\0')
 			continue;
@@ -333,7 +343,8 @@ static bool are_disks_reserved(const struct config_fence *fence, struct error *t
 				return false;
 		(void)error_set(
 		    text, CODE_OK,
-		    "the key of this node is registered, and a reservation is held on %s", all);
+		    "the SCSI key of this node is registered, and a reservation is held on %s",
+		    all);
 	}
 	return true;
 }
@@ -347,7 +358,8 @@ static void check_access(struct check *check, const char *row, const struct conf
 
 	if (!fence->verify) {
 		check_warning(check, row,
-		              "with verify = no, nothing proves that this node is unfenced");
+		              "with verify = no, nothing proves that this node is unfenced and has "
+		              "access to its storage");
 		return;
 	}
 	run_agent(fence, (struct agent_order){.purpose = FENCE_TO_ASK, .method = FENCE_FABRIC},
@@ -359,14 +371,14 @@ static void check_access(struct check *check, const char *row, const struct conf
 		              fence_agent_name(fence), answer.result.text);
 	} else if (!check_is_file_in_use(check)) {
 		check_warning(check, row,
-		              "this node is not unfenced yet: the daemon does that when it has a "
-		              "quorum; run `failoverd check` again then");
+		              "this node is not unfenced yet: the daemon restores its access to "
+		              "storage once it has a quorum; run `failoverd check` again then");
 	} else {
 		if (answer.result.is_off)
 			(void)error_set(
 			    &text, CODE_NOT_FOUND,
-			    "this node is not unfenced: %s reports it off, so it has no "
-			    "access to its storage; see `failoverd status`",
+			    "this node is not unfenced: fence agent %s reports it off, so it has "
+			    "no access to its storage; see `failoverd status`",
 			    fence_agent_name(fence));
 		check_missing(check, row, "%s", text.text);
 	}
@@ -390,13 +402,16 @@ static void check_fabric(struct check *check, const struct config_fence *fence)
 	if (config->setup.is_pair)
 		problem = "two nodes without a third vote need a power fence agent; add a witness";
 	else if (fences_for_status(config, fence->member) == fence)
-		problem = "the agent's status proves nothing; remove early_status";
+		problem = "this fence agent's status does not prove that a node is powered off; "
+		          "remove early_status";
 	else if (!has_fenced_role(&config->setup, fence->member))
-		problem = "this agent protects only roles with fence = before-takeover, and that "
-			  "node has none";
+		problem = "this fence agent protects only roles with fence = before-takeover, and "
+		          "the node that it fences has no such role";
 	if (problem != NULL) {
-		check_missing(check, row, "%s needs unfencing and does not power the node off: %s",
-		              fence_agent_name(fence), problem);
+		check_missing(
+		    check, row,
+		    "%s only cuts off access to storage and does not power the node off: %s",
+		    fence_agent_name(fence), problem);
 	} else if (fence->member == config->setup.self) {
 		check_access(check, row, fence);
 	}
@@ -441,16 +456,16 @@ static enum code check_sbd_times(const struct config_fence *fence, const struct 
 	if (msgwait_s / 2 < watchdog_s)
 		return error_set(why, CODE_INVALID,
 		                 "msgwait is %ld s and the sbd watchdog timeout is %ld s, so a "
-		                 "node may count as off while it runs: create the disk with a "
-		                 "msgwait of twice the watchdog timeout",
+		                 "node may be considered fenced while it still runs: create the "
+		                 "sbd disk with a msgwait of twice the watchdog timeout",
 		                 msgwait_s, watchdog_s);
 	if (fence->timeout.ns / 1000000000 - MARGIN_S - pauses_of(fence) < msgwait_s ||
 	    (fence_setting(fence, "power_timeout") != NULL &&
 	     seconds_of(fence, "power_timeout") <= msgwait_s))
 		return error_set(
 		    why, CODE_INVALID,
-		    "sbd waits for %ld s (msgwait), so its agent would always time out: "
-		    "make timeout at least %ld s longer, and set no power_timeout",
+		    "sbd waits for %ld s (msgwait), so its fence agent would always time out: make "
+		    "timeout at least %ld s longer than msgwait, and set no power_timeout",
 		    msgwait_s, MARGIN_S + pauses_of(fence));
 	return CODE_OK;
 }
@@ -504,7 +519,7 @@ static enum code check_sbd_disk(const struct config_fence *fence, bool is_own, c
 		return CODE_OK;
 	return error_set(why, CODE_NOT_FOUND,
 	                 SELF_CHECK_NO_SBD
-	                 ", so the node would count as off while it runs: start it "
+	                 ", so the node would be considered fenced while it still runs: start it "
 	                 "for %s on %.*s; see SBD in failoverd-fence(5)",
 	                 fence_plug(fence), length, device);
 }
@@ -536,10 +551,9 @@ static void check_sbd(struct check *check, const char *row, const struct config_
 
 	if (is_own &&
 	    (disables_watchdog("/etc/default/sbd") || disables_watchdog("/etc/sysconfig/sbd")))
-		check_unsafe(
-		    check, row,
-		    "sbd has no watchdog, so this node would count as off while it hangs: set "
-		    "SBD_WATCHDOG_DEV to a watchdog device");
+		check_unsafe(check, row,
+		             "sbd has no watchdog, so this node would be considered fenced while "
+		             "it only hangs: set SBD_WATCHDOG_DEV to a watchdog device");
 	for (; *(at += strspn(at, ", ")) != '\0'; at += strcspn(at, ", "))
 		if (check_sbd_disk(fence, is_own, at, (int)strcspn(at, ", "), &why) != CODE_OK) {
 			check_missing(check, row, "%s", why.text);
@@ -554,11 +568,10 @@ static void check_options(struct check *check, const char *row, const struct con
 	const char *name = NULL, *value;
 
 	if (pauses_of(fence) >= fence->timeout.ns / 1000000000)
-		check_missing(
-		    check, row,
-		    "delay and power_wait take %ld s, so the agent would always time out: "
-		    "make timeout longer",
-		    pauses_of(fence));
+		check_missing(check, row,
+		              "the options delay and power_wait take %ld s, so the fence agent "
+		              "would always time out: make timeout longer",
+		              pauses_of(fence));
 	else if (check->config->setup.is_pair && seconds_of(fence, "delay") > 0)
 		check_warning(check, row,
 		              "two nodes without a witness already take turns at fencing, and a "
@@ -566,9 +579,10 @@ static void check_options(struct check *check, const char *row, const struct con
 		              "list the preferred node first");
 	while (option_next(&fence->options, &name, &value))
 		if (strncmp(name, "pcmk_", strlen("pcmk_")) == 0)
-			check_warning(
-			    check, row,
-			    "%s has no effect, because only Pacemaker knows it: remove it", name);
+			check_warning(check, row,
+			              "fence option %s has no effect, because only Pacemaker knows "
+			              "it: remove it",
+			              name);
 }
 
 static void check_method(struct check *check, const char *row, const struct config_fence *fence,
@@ -579,13 +593,17 @@ static void check_method(struct check *check, const char *row, const struct conf
 
 	if (method == FENCE_CONDITION)
 		check_missing(check, row,
-		              "%s only tests a condition, and would count as fencing: remove this "
-		              "section",
+		              "agent %s only tests a condition and fences nothing, but its success "
+		              "would count as fencing: remove this section",
 		              fence_agent_name(fence));
 	else if (method == FENCE_KDUMP && fence->verify)
-		check_warning(check, row, "fence_kdump has no status to test: set verify = no");
+		check_warning(
+		    check, row,
+		    "fence_kdump has no status action, so it cannot be verified: set verify = no");
 	else if (method == FENCE_SBD && fences_for_status(check->config, fence->member) == fence)
-		check_missing(check, row, "the status of sbd proves nothing: remove early_status");
+		check_missing(check, row,
+		              "the status of sbd does not prove that a node is powered off: remove "
+		              "early_status");
 	else if (method == FENCE_SBD && is_used)
 		check_sbd(check, row, fence);
 	if (is_used && fence->member != setup->self)

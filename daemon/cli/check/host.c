@@ -82,12 +82,13 @@ static void check_right(struct check *check, enum right right, enum need need)
 	                         "this node cannot have virtual addresses"},
 	    [RIGHT_GATE] = {"packet gate", "the packet gate can be loaded into the kernel",
 	                    "virtual addresses keep answering if the daemon hangs or dies"},
-	    [RIGHT_URGENCY] = {"real-time",
-	                       "the guard can have real-time priority and locked memory",
-	                       "a busy host, or one short of memory, delays the guard"},
-	    [RIGHT_USERS] = {"users", "programs can be run as their users",
+	    [RIGHT_URGENCY] =
+		{"real-time",
+	         "the daemon's guard process can get real-time priority and locked memory",
+	         "high load or low memory can delay the daemon's guard process"},
+	    [RIGHT_USERS] = {"users", "resource programs can be run as their configured users",
 	                     "resources with a `user` cannot start"},
-	    [RIGHT_REBOOT] = {"reboot", "this host can be rebooted",
+	    [RIGHT_REBOOT] = {"reboot", "the daemon has the privilege to reboot this host",
 	                      "escalate = reboot has no effect"},
 	};
 	struct error error;
@@ -127,8 +128,8 @@ void check_operators(struct check *check)
 	if (code == CODE_DENIED)
 		(void)error_set(
 		    &error, code,
-		    "the daemon is not in group %s and cannot give it its control socket: "
-		    "SupplementaryGroups=%s in a drop-in of the unit",
+		    "the daemon is not in group %s and cannot give that group access to the "
+		    "control socket: set SupplementaryGroups=%s in a drop-in for failoverd.service",
 		    name, name);
 	check_missing(check, "group", "%s", error.text);
 }
@@ -147,8 +148,10 @@ void check_rights(struct check *check)
 	}
 	if (needs.has_any && !needs.has_user && check->guard != 0 &&
 	    platform_check_right(check->guard, RIGHT_USERS, &error) == CODE_UNSUPPORTED)
-		check_warning(check, "users",
-		              "programs run as the daemon, and can read its key: %s", error.text);
+		check_warning(
+		    check, "users",
+		    "resource programs run as the daemon's user, and can read its key: %s",
+		    error.text);
 }
 
 /* Warns if the lease is so short that escalation_objection always prevents a reboot. */
@@ -161,11 +164,11 @@ void check_escalation(struct check *check)
 		return;
 	for (uint8_t r = 0; r < setup->role_count; r++)
 		if (!setup->roles[r].fences && setup_role_lists(&setup->roles[r], setup->self))
-			check_warning(
-			    check, "escalate",
-			    "a stuck resource of role %s causes no reboot, because a reboot may "
-			    "outlast the lease: set fence, or a lease well above %s",
-			    setup->roles[r].name, span_string(limit).text);
+			check_warning(check, "escalate",
+			              "the host is not rebooted for a stuck resource of role %s, "
+			              "because a reboot may take longer than the lease: set fence, "
+			              "or a lease well above %s",
+			              setup->roles[r].name, span_string(limit).text);
 }
 
 /* --- the sandbox of the unit: what the unit cannot see or do is missing, even for root */
@@ -225,8 +228,9 @@ static void check_restart(struct check *check)
 		return;
 	}
 	check_warning(check, "unit",
-	              "changed since the daemon started, so the daemon has the old sandbox and "
-	              "capabilities: run systemctl restart failoverd, which hands its roles over");
+	              "the systemd unit has changed since the daemon started, so the daemon has "
+	              "the old sandbox and capabilities: run systemctl restart failoverd, which "
+	              "moves this node's roles away");
 }
 
 /* --- the daemon and its files */
@@ -302,7 +306,8 @@ static void check_directory(struct check *check, const char *option, const char 
 	int failed = directory_error(path);
 
 	if (failed == UV_ENOENT && check->is_in_unit && is_of_unit(path)) {
-		check_ok(check, option, "created when the unit starts");
+		check_ok(check, option,
+		         "the directory will be created when the systemd unit starts");
 		return;
 	}
 	if (failed == UV_ENOENT && strlen(path) < FILE_PATH_BYTES) {
@@ -312,7 +317,8 @@ static void check_directory(struct check *check, const char *option, const char 
 		               slash == NULL || slash == path ? 1 : (int)(slash - path),
 		               slash == NULL ? "." : path);
 		failed = directory_error(parent);
-		path = failed == 0 ? "created at the first start" : path;
+		path = failed == 0 ? "the directory will be created at the daemon's first start"
+		                   : path;
 	}
 	if (failed == 0) {
 		check_ok(check, option, "%s", path);
@@ -329,11 +335,10 @@ static void check_copy_on_write(struct check *check)
 	if (platform_file_copies_on_write(directory) ||
 	    (file_path(path, directory, "state", NULL) == CODE_OK &&
 	     platform_file_copies_on_write(path)))
-		check_warning(
-		    check, "--state-dir",
-		    "the file system copies the state on each write, so the daemon cannot "
-		    "start on a full disk: reserve space for %s",
-		    directory);
+		check_warning(check, "--state-dir",
+		              "the state is on a copy-on-write file system, so the daemon cannot "
+		              "start if the disk is full: reserve space for %s",
+		              directory);
 }
 
 void check_directories(struct check *check)
@@ -362,15 +367,16 @@ void check_state(struct check *check)
 		return;
 	}
 	if (origin == STORE_NONE)
-		check_ok(check, "state", "none yet: this member starts without state");
+		check_ok(check, "state",
+		         "no state file yet: this member starts without saved state");
 	else if (origin != STORE_FOUND)
 		check_warning(check, "state", "%s", text.text);
 	else
 		check_ok(check, "state", "readable");
 	if (origin == STORE_FOUND && voters_digest(&file) != voters_digest(&durable.voters))
-		check_ok(
-		    check, "voters",
-		    "the voter set does not match the configuration yet: see `failoverd quorum`");
+		check_ok(check, "voters",
+		         "the set of voters in effect does not match the configuration yet: see "
+		         "`failoverd quorum`");
 }
 
 /* Names the two risks of a virtual machine that no check inside the machine can rule out. */
@@ -386,10 +392,10 @@ void check_virtual_machine(struct check *check)
 	for (size_t i = 0; i < sizeof signs / sizeof *signs; i++)
 		is_virtual |= strstr(vendor, signs[i]) != NULL || strstr(product, signs[i]) != NULL;
 	if (is_virtual && check->config->setup.member_count > 1)
-		check_unknown(
-		    check, "virtual machine",
-		    "a restored snapshot may go unnoticed, so start with `run --join` after a "
-		    "restore; only fencing, not a watchdog, covers a pause longer than the lease");
+		check_unknown(check, "virtual machine",
+		              "failoverd may not notice that this VM was restored from a snapshot, "
+		              "so start with `run --join` after a restore; only fencing, not a "
+		              "watchdog, covers a VM pause longer than the lease");
 }
 
 /* Checks control group support. Skipped while this process stands in for the systemd unit, because
@@ -409,7 +415,8 @@ void check_clock(struct check *check)
 
 	if (platform_check_clock(&error) == CODE_OK)
 		check_ok(check, "clock",
-		         "no time daemon is known to change the clock's rate too much");
+		         "no time daemon was found that could change the clock's rate more than "
+		         "leases tolerate");
 	else
 		check_warning(check, "clock", "%s", error.text);
 }
@@ -424,7 +431,8 @@ void check_user(struct check *check)
 		check_missing(check, "unit", "%s", check->unit.text);
 	if (sandbox_is_here() && check->guard == 0)
 		check_ok(check, "user",
-		         "everything is checked as the user and in the sandbox of the unit");
+		         "everything is checked as the user and in the sandbox of failoverd's "
+		         "systemd unit");
 	const enum code code = platform_become_daemon(check->guard > 0 ? check->guard : 0, &text);
 	const bool is_outside = check->guard == 0 && check->unit.code == CODE_UNSUPPORTED;
 	if (text.text[0] != '\0' && (code != CODE_OK || is_outside))
@@ -450,7 +458,9 @@ void check_own_files(struct check *check)
 		    strcmp(files[i][0], files[i][1]) != 0 ||
 		    platform_may_use(NULL, files[i][0], USE_READ, &error) != CODE_DENIED)
 			continue;
-		(void)error_wrap(&error, "the daemon would not start again: %s", files[i][0]);
+		(void)error_wrap(&error,
+		                 "the daemon would not start again, because it cannot read %s",
+		                 files[i][0]);
 		check_missing(check, "files", "%s", error.text);
 	}
 }
@@ -494,7 +504,7 @@ void check_digest_key(struct check *check)
 {
 	if (check->config->setup.member_count > 1 && config_lacks_digest_key(check->config))
 		check_unknown(check, "digest_key",
-		              "digest_key is not set, so members do not notice if their arguments, "
-		              "variables or parameters differ: set it in [cluster] to what "
-		              "`openssl rand -hex 16` prints");
+		              "digest_key is not set, so members do not notice if their "
+		              "configurations differ in arguments, variables or parameters: set it "
+		              "in [cluster] to what `openssl rand -hex 16` prints");
 }

@@ -136,7 +136,8 @@ static void print_roles(const cJSON *found)
 		(void)printf(
 		    "<td>%.3f s</td><td>at most %.0f s%s</td></tr>\n",
 		    check_takeover_ms(found, role) / 1000, json_double(role, "start_ms") / 1000,
-		    json_is(role, "may_start_longer") ? ", or as long as its units allow" : "");
+		    json_is(role, "may_start_longer") ? ", or as long as its service units allow"
+						      : "");
 	}
 	(void)printf("</table>\n");
 }
@@ -152,7 +153,8 @@ static void print_differences(const cJSON *found)
 
 		if (lines == NULL)
 			continue;
-		(void)snprintf(title, sizeof title, "Configuration: - is on %s, + is on %s",
+		(void)snprintf(title, sizeof title,
+		               "Configuration differences: - is on %s, + is on %s",
 		               json_string(found, "self", "?"), json_string(member, "name", "?"));
 		print_element("h2", title);
 		(void)printf("<pre>");

@@ -50,8 +50,8 @@ static void judge_record(struct check *check, const char *row, const struct conf
 	char text[ADDRESS_TEXT_BYTES] = "";
 	if (found->ai_canonname != NULL && strcasecmp(found->ai_canonname, host) != 0) {
 		check_warning(check, row,
-		              "%s is an alias, so many clients ask for a ticket for %s: make it "
-		              "an address record",
+		              "%s is a DNS alias, so many clients ask for a Kerberos ticket for %s "
+		              "instead: make the alias an address record",
 		              host, found->ai_canonname);
 		return;
 	}
@@ -121,14 +121,14 @@ static void judge_holder(struct check *check, const char *row, const struct conf
 			service = check->config->resources[role->resources[i]].name;
 	if (service == NULL)
 		check_unknown(check, row,
-		              "%s belongs to %s; the role's server must run as that account",
+		              "SPN %s belongs to %s; the role's server must run as that account",
 		              role->spn, holder);
 	else if (strcasecmp(account, holder) == 0)
-		check_ok(check, row, "%s belongs to %s, the account that %s runs as", role->spn,
+		check_ok(check, row, "SPN %s belongs to %s, the account that %s runs as", role->spn,
 		         holder, service);
 	else
 		check_warning(check, row,
-		              "%s belongs to %s, but %s runs as %s; Kerberos needs one domain "
+		              "SPN %s belongs to %s, but %s runs as %s; Kerberos needs one domain "
 		              "account for both, on every node: " DNS_SEE_RECIPE,
 		              role->spn, holder, service, account);
 }

@@ -44,7 +44,8 @@ static void check_sharing(struct paths *paths, uint8_t path)
 		if (paths->index[i] == 0 || paths->index[i] != paths->index[path])
 			continue;
 		check_warning(paths->check, "address",
-		              "networks %u and %u share the interface %s here: they fail together",
+		              "heartbeat networks %u and %u share the interface %s on this host, "
+		              "so they would fail together",
 		              i + 1u, path + 1u, paths->place[path].interface);
 		return;
 	}
@@ -62,11 +63,11 @@ static bool leaves_elsewhere(struct paths *paths, uint8_t path, const struct add
 		return false;
 	if (!network_link_of(paths->network, index, &link))
 		return false;
-	check_warning(paths->check, "address",
-	              "datagrams over network %u to %s leave through %s, not through %s, which "
-	              "has the address: give each interface a network of its own, or bond them",
-	              path + 1u, address_string(to).text, link.interface,
-	              paths->place[path].interface);
+	check_warning(
+	    paths->check, "address",
+	    "heartbeats over network %u to %s leave through interface %s, not through %s, which "
+	    "has the source address: give each interface a subnet of its own, or bond them",
+	    path + 1u, address_string(to).text, link.interface, paths->place[path].interface);
 	return true;
 }
 
@@ -111,8 +112,8 @@ static void check_orphan(struct check *check, struct network *network,
 	if (check->guard == 0 && network_present(network, &address, &present, NULL) == CODE_OK &&
 	    present)
 		check_warning(check, resource->name,
-		              "its address is on this host although the daemon is not running; the "
-		              "daemon removes it when it starts");
+		              "the virtual address is on this host although the daemon is not "
+		              "running; the daemon removes it when it starts");
 }
 
 /* Where a role's address lies relative to the interface's own IPv4 addresses. */
@@ -167,7 +168,8 @@ static void check_place(struct check *check, const struct config_resource *resou
 		return;
 	case PLACE_ELSEWHERE:
 		check_ok(check, resource->name,
-		         "%s, which has its own addresses in networks other than %s/%u",
+		         "interface %s, whose own addresses are in other subnets than the virtual "
+		         "address %s/%u",
 		         resource->interface, text, resource->prefix);
 		return;
 	case PLACE_RESERVED:
@@ -197,17 +199,18 @@ static void check_link(struct check *check, const struct config_resource *resour
 	}
 	/* A VRF is the only master that frames do not pass through. */
 	if (!link->is_part && link->master != 0 && !check->is_periodic)
-		check_warning(check, resource->name,
-		              "interface %s is in a VRF, which is not supported: the route to the "
-		              "address's network goes into the main table",
-		              resource->interface);
+		check_warning(
+		    check, resource->name,
+		    "interface %s is in a VRF, which is not supported: the route to the virtual "
+		    "address's subnet goes into the main routing table instead of the VRF's",
+		    resource->interface);
 	if (!link->is_part) {
 		check_place(check, resource, link->interface);
 		return;
 	}
 	check_missing(check, resource->name,
-	              "interface %s is a port of a bridge or bond: its role cannot run here; use "
-	              "the bridge or bond instead",
+	              "interface %s is a port of a bridge or bond, so the role cannot run here; "
+	              "put the virtual address on the bridge or bond instead",
 	              resource->interface);
 }
 
@@ -245,14 +248,15 @@ static void check_arp(struct check *check, struct network *network,
 		check_warning(check, resource->name,
 		              "neighbours may miss a move of the virtual address: %s", error.text);
 	if (connections_can_reset(address.address.family, &error) != CODE_OK)
-		check_warning(
-		    check, resource->name, "waiting clients do not notice a planned move%s: %s",
-		    resource->tickle ? " at once" : " without `tickle = yes`", error.text);
+		check_warning(check, resource->name,
+		              "clients with open connections do not notice a planned move%s: %s",
+		              resource->tickle ? " at once" : " without `tickle = yes`",
+		              error.text);
 	if (network_answers(network, &address, why) == CODE_OK)
 		return;
 	check_warning(
 	    check, resource->name,
-	    "this host would not answer ARP requests for its address on interface %s (%s)",
+	    "this host would not answer ARP requests for the virtual address on interface %s (%s)",
 	    resource->interface, why);
 }
 
@@ -298,10 +302,11 @@ static void check_tracked(struct check *check, struct network *network,
 	if (resource->turn != 0)
 		return;
 	if (track->count == 0 && index != 0 && network_hides_uplink(network, index, &link))
-		check_warning(check, resource->name,
-		              "bridge %s keeps its carrier if its uplink fails, so this node would "
-		              "keep the role; track the uplink, probably by track = %s",
-		              resource->interface, link.interface);
+		check_warning(
+		    check, resource->name,
+		    "bridge %s keeps its carrier if its uplink fails, so this node would keep the "
+		    "role while unreachable; track the uplink, probably with track = %s",
+		    resource->interface, link.interface);
 	for (uint8_t i = 0; i < track->count; i++) {
 		const enum link_state state = network_link(network, track->names[i], &link);
 		if (state == LINK_ABSENT)
@@ -309,11 +314,10 @@ static void check_tracked(struct check *check, struct network *network,
 			              "tracked interface %s does not exist on this host",
 			              track->names[i]);
 		else if (state == LINK_DOWN)
-			check_warning(
-			    check, resource->name,
-			    "tracked interface %s is down or has no carrier: its role cannot "
-			    "run here",
-			    track->names[i]);
+			check_warning(check, resource->name,
+			              "tracked interface %s is down or has no carrier: the role "
+			              "cannot run on this node",
+			              track->names[i]);
 	}
 }
 
@@ -362,10 +366,10 @@ void check_vip(struct check *check, const struct config_resource *configured)
 		              resource->interface, others[0] == '\0' ? "" : ", which has ", others);
 		break;
 	case LINK_DOWN:
-		check_warning(
-		    check, resource->name,
-		    "interface %s is down or has no carrier: the address cannot be used here",
-		    resource->interface);
+		check_warning(check, resource->name,
+		              "interface %s is down or has no carrier: the virtual address cannot "
+		              "be used on this node",
+		              resource->interface);
 		break;
 	case LINK_UP:
 		check_link(check, resource, &link);
@@ -423,7 +427,8 @@ void check_firewall(struct check *check, const char *subject, const char *progra
 	const enum code code = platform_check_firewall(program, is_tcp, port, &error);
 
 	if (code == CODE_OK)
-		check_ok(check, subject, "%s port %u is allowed", is_tcp ? "TCP" : "UDP", port);
+		check_ok(check, subject, "%s port %u is allowed by the firewall",
+		         is_tcp ? "TCP" : "UDP", port);
 	else if (code == CODE_DENIED)
 		check_warning(check, subject, "%s", error.text);
 	else if (code != CODE_UNSUPPORTED)
@@ -443,13 +448,13 @@ static void report_missing(struct check *check, const struct config_member *self
 		has_another |=
 		    platform_check_address(config_local_address(self, i), NULL) == CODE_OK;
 	if (has_another)
-		check_warning(check, "address", "%s: the daemon uses its other networks meanwhile",
-		              why);
+		check_warning(check, "address",
+		              "%s: the daemon uses its other heartbeat networks meanwhile", why);
 	else
 		check_missing(check, "address", "%s%s", why,
 		              self->listen_count > 0 ? ""
-		                                     : "; if a NAT maps it to this host, name the "
-		                                       "host's own address in `listen`");
+		                                     : "; if a NAT maps that address to this host, "
+		                                       "put the host's own address in `listen`");
 }
 
 void check_port(struct check *check)

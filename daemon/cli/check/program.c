@@ -103,8 +103,10 @@ static bool check_is_unmounted(const struct check *check, const char *path, stru
 		if (place[0] != '/' || strncmp(path, place, length) != 0 ||
 		    (path[length] != '/' && path[length] != '\0') || is_mounted(place))
 			continue;
-		(void)error_set(why, CODE_NOT_FOUND, "resource %s has not mounted %s here",
-		                resource->name, place);
+		(void)error_set(
+		    why, CODE_NOT_FOUND,
+		    "cannot be checked, because resource %s has not mounted %s on this host",
+		    resource->name, place);
 		return true;
 	}
 	return false;
@@ -112,8 +114,8 @@ static bool check_is_unmounted(const struct check *check, const char *path, stru
 
 /* --- rows about files */
 
-static const char HIDDEN[] =
-    "hidden by the unit (ProtectHome=); allow it in a drop-in with ProtectHome=no";
+static const char HIDDEN[] = "hidden by ProtectHome= in failoverd's systemd unit; allow access in "
+                             "a drop-in with ProtectHome=no";
 
 /* Remembers a fact for this resource, so that it gets only one row. Returns true only the first
  * time for each `what` and path. */
@@ -220,7 +222,9 @@ void subject_refuse(struct check_subject *on, const char *what, const char *path
 	                      !platform_root_is_limited(0);
 
 	if (error->code == CODE_DENIED && (may_gain || !subject_can_act(on)))
-		report(on, what, path, "this check lacks the privileges that the command will have",
+		report(on, what, path,
+		       "cannot be verified: this check lacks the privileges that the command will "
+		       "have",
 		       false);
 	else
 		subject_miss(on, what, path, is_hidden(on, path) ? HIDDEN : error->text);
@@ -274,8 +278,8 @@ static bool check_mail(struct check_subject *on, const char *path)
 	if (!find_mail_helper(on, helper))
 		return true;
 	check_warning(on->check, on->resource,
-	              "%s cannot submit mail in the sandbox of the unit, where the set-ID bit of "
-	              "%s has no effect; use notify-mail, see failoverd-notify(7)",
+	              "%s cannot submit mail in failoverd's systemd sandbox, where the set-ID bit "
+	              "of %s has no effect; use notify-mail, see failoverd-notify(7)",
 	              path, helper);
 	return true;
 }
@@ -284,12 +288,13 @@ static bool check_mail(struct check_subject *on, const char *path)
 static void check_privilege(struct check_subject *on, const char *path, enum privilege privilege)
 {
 	static const char *const texts[] = {
-	    [PRIVILEGE_USER] = "cannot become another user in the sandbox of the unit, where "
-			       "set-user-ID bits have no effect; use the key 'user' instead",
-	    [PRIVILEGE_GROUP] = "cannot switch to another group in the sandbox of the unit, where "
-				"set-group-ID bits have no effect; add its user to that group",
-	    [PRIVILEGE_CAPABILITIES] = "does not get its file capabilities in the sandbox of the "
-				       "unit; if it needs them, set user or probe_user to root",
+	    [PRIVILEGE_USER] = "cannot become another user in failoverd's systemd sandbox, where "
+	                       "set-user-ID bits have no effect; use the key 'user' instead",
+	    [PRIVILEGE_GROUP] =
+		"cannot switch to another group in failoverd's systemd sandbox, where set-group-ID "
+	        "bits have no effect; add the command's user to that group",
+	    [PRIVILEGE_CAPABILITIES] = "does not get its file capabilities in failoverd's systemd "
+	                               "sandbox; if it needs them, set user or probe_user to root",
 	};
 
 	if (!platform_root_is_limited(on->check->guard) || !subject_is_new(on, "privilege", path) ||
@@ -438,8 +443,8 @@ static void check_contents(struct check_subject *on, const char *path, bool is_p
 	check_info(on, &file_info, is_program);
 }
 
-static const char READ_ONLY[] = "read-only file system; if it is the sandbox of the unit, allow it "
-				"in a drop-in with ReadWritePaths=";
+static const char READ_ONLY[] = "read-only file system; if failoverd's systemd sandbox is the "
+                                "cause, allow writing in a drop-in with ReadWritePaths=";
 
 static void check_operand(struct check_subject *on, const struct command *command)
 {
@@ -453,7 +458,8 @@ static void check_operand(struct check_subject *on, const struct command *comman
 		return;
 	if (*path != '/') {
 		if (!subject_looks_up(on, path))
-			subject_miss(on, what, path, "not found by /usr/bin/env");
+			subject_miss(on, what, path,
+			             "not found by /usr/bin/env in the command's PATH");
 		return;
 	}
 	if (platform_may_use(on->user, path, use, &error) != CODE_OK) {
@@ -559,12 +565,13 @@ static void check_interpreter(struct check_subject *on, const char *path, char *
 		subject_refuse(on, "interpreter", program, USE_EXECUTE, &error);
 	else if (strcmp(program, "/usr/bin/env") == 0 && *rest != '-' &&
 	         !subject_looks_up(on, rest))
-		subject_miss(on, "interpreter", rest, "not found by /usr/bin/env");
+		subject_miss(on, "interpreter", rest,
+		             "not found by /usr/bin/env in the command's PATH");
 	else if (subject_is_new(on, "interpreter", program))
 		subject_find(on, "interpreter", program);
 	if (platform_may_use(on->user, path, USE_READ, &error) == CODE_OK)
 		return;
-	(void)error_set(&error, error.code, "the script's interpreter cannot read it");
+	(void)error_set(&error, error.code, "the script's interpreter cannot read the script file");
 	subject_refuse(on, "script", path, USE_READ, &error);
 }
 
@@ -594,8 +601,8 @@ static void check_powershell(struct check_subject *on, struct file_info *file_in
 		*at = (char)tolower((unsigned char)*at);
 	if (strstr(file_info->text, "erroraction") == NULL)
 		check_warning(on->check, check_name(on->resource, "script").text,
-		              "%s exits with 0 even after an error: begin it with "
-		              "$ErrorActionPreference = 'Stop'",
+		              "PowerShell script %s exits with 0 even after an error: begin it "
+		              "with $ErrorActionPreference = 'Stop'",
 		              file_info->path);
 }
 
@@ -619,8 +626,8 @@ static void check_file(struct check_subject *on, const char *what, const char *p
 		 * one program. */
 		if (error.code == CODE_NOT_FOUND && strpbrk(path, " \t") != NULL)
 			(void)error_set(&error, error.code,
-			                "no such file; quotes make one word, so put none around a "
-			                "whole command");
+			                "no such file; quoted text is taken as one file name, so "
+			                "do not put quotes around a whole command");
 		/* An unquoted C:/Program Files/app.exe is taken as the program C:/Program. */
 		else if (error.code == CODE_NOT_FOUND && path[1] == ':' &&
 		         strchr(path, '.') == NULL)
@@ -679,7 +686,7 @@ static void check_not_daemon_user(const struct check_subject *on, const char *us
 	    strcmp(self.name, user) == 0)
 		check_warning(on->check, on->resource,
 		              "the resource runs as the daemon's user, who can read the secret "
-		              "key: set another `%s`",
+		              "key: set `%s` to another user",
 		              user_key(on));
 }
 

@@ -45,13 +45,12 @@ static void check_stop(struct check *check, const struct config_resource *resour
 	check_stop_time(check, resource);
 	if (resource->status.word_count == 0)
 		check_warning(check, row,
-		              "without a status command, only a stop that exits with 0 proves that "
-		              "the resource is down");
+		              "the resource has no status command, so only a stop command that "
+		              "exits with 0 proves that it is down");
 	else if (is_quiet_status(&resource->status))
-		check_warning(
-		    check, row,
-		    "with --quiet a unit that is still stopping seems to be down: remove it "
-		    "from the status command");
+		check_warning(check, row,
+		              "with --quiet, a systemd unit that is still stopping seems to be "
+		              "down: remove --quiet from the status command");
 }
 
 static void check_script(struct check *check, const struct config_resource *config)
@@ -94,7 +93,7 @@ static bool is_installed(struct agent *agent)
 	if (platform_may_use(NULL, agent->resource->start.words, USE_EXECUTE, &error) !=
 	    CODE_NOT_FOUND)
 		return true;
-	check_missing(agent->check, agent->row, "%s is not installed: there is no %s%s%s",
+	check_missing(agent->check, agent->row, "OCF agent %s is not installed: there is no %s%s%s",
 	              agent->resource->agent, agent->resource->start.words,
 	              package == NULL ? "" : "; it is in the package ",
 	              package == NULL ? "" : package);
@@ -129,8 +128,8 @@ static void check_parameters(struct agent *agent)
 		if (!metadata->parameters[i].is_required ||
 		    option_find(&agent->resource->parameters, name, NULL) != NULL)
 			continue;
-		check_warning(agent->check, agent->row, "the agent requires a parameter '%s'",
-		              name);
+		check_warning(agent->check, agent->row,
+		              "the agent requires a parameter '%s', which is not set", name);
 	}
 }
 
@@ -146,7 +145,8 @@ static void check_time(struct agent *agent, const char *key, struct span is, str
 static void show_times(const struct agent *agent)
 {
 	const struct action_times times = times_of(agent->resource, &agent->metadata.advised);
-	check_ok(agent->check, agent->row, "start may take %s, stop %s, monitor %s every %s",
+	check_ok(agent->check, agent->row,
+	         "the agent's start may take %s, stop %s, monitor %s; monitor runs every %s",
 	         span_string(times.start).text, span_string(times.stop).text,
 	         span_string(times.status).text, span_string(times.interval).text);
 }
@@ -166,8 +166,8 @@ static void check_promotion(struct agent *agent)
 		if (strcmp(agent->resource->agent, can_do_without[i]) == 0)
 			return;
 	check_warning(agent->check, agent->row,
-	              "the agent has an action promote, which failoverd never runs: use it only if "
-	              "start alone makes its service usable, and not a replica");
+	              "the OCF agent has a promote action, which failoverd never runs: use the "
+	              "agent only if start alone gives a usable service rather than a replica");
 }
 
 static void check_metadata(struct agent *agent)
@@ -183,7 +183,9 @@ static void check_metadata(struct agent *agent)
 	                  &agent->metadata);
 	check_promotion(agent);
 	if (metadata->parameter_count == 0 && metadata->advised.start.ns == 0) {
-		check_warning(agent->check, agent->row, "the agent has no meta-data");
+		check_warning(agent->check, agent->row,
+		              "the OCF agent printed no meta-data, so its parameters and timeouts "
+		              "cannot be checked");
 		return;
 	}
 	check_parameters(agent);
@@ -223,7 +225,7 @@ static void check_validation(struct agent *agent)
 		redact_output(&(struct given){.resource = resource}, lines.last);
 	check_warning(agent->check, agent->row,
 	              "validate-all exited with status %d (%s): %.160s; ignore this if the agent "
-	              "works, or if what it lacks exists only on the role's owner",
+	              "works, or needs files that exist only on the role's owner",
 	              status, *meaning(status) == '\0' ? "unknown" : meaning(status), lines.last);
 }
 
@@ -273,8 +275,8 @@ static void check_assembly(const struct agent *agent)
 	    !limits_assembly("/etc/mdadm.conf"))
 		check_warning(
 		    agent->check, agent->row,
-		    "udev may assemble the array here while another node uses it: put AUTO -all "
-		    "into mdadm.conf, and list only this host's own arrays there");
+		    "udev may assemble the RAID array here while another node uses it: put AUTO "
+		    "-all into mdadm.conf, and list only this host's own arrays there");
 }
 
 /* Checks the systemd unit of the service that the agent runs. Packages enable their units, and the
@@ -311,8 +313,8 @@ static void check_ocf(struct check *check, const struct config_resource *resourc
 	if (strcmp(resource->user, "root") == 0 && platform_root_is_limited(check->guard))
 		check_warning(
 		    check, agent.row,
-		    "most agents need full root privileges, which the unit denies: install its "
-		    "drop-in ocf.conf, see failoverd-security(7)");
+		    "most OCF agents need full root privileges, which failoverd's systemd unit "
+		    "denies: install its drop-in ocf.conf, see failoverd-security(7)");
 	check_stop_time(check, resource);
 	check_fstab(&agent);
 	check_assembly(&agent);
@@ -345,14 +347,17 @@ static void check_server(struct check *check, const struct config_resource *conf
 	dns_server_text(server, text);
 	if (name->tsig_key != NULL &&
 	    platform_may_use(NULL, name->tsig_key, USE_READ, &error) != CODE_OK) {
-		check_unknown(check, row, "the name server was not asked: tsig_key %s: %s",
+		check_unknown(check, row,
+		              "the name server was not queried, because the key cannot be read: "
+		              "tsig_key %s: %s",
 		              name->tsig_key, error.text);
 		return;
 	}
 	const enum code code = dns_ask(name, server, &found, &error);
 	if (code == CODE_OK) {
 		dns_records_text(&found, is);
-		check_ok(check, row, "%s points to %s at %s", config->record, is, text);
+		check_ok(check, row, "DNS record %s points to %s at name server %s", config->record,
+		         is, text);
 		if (dns_needs_programs(name, server))
 			check_update_right(check, config, text);
 		else if (found.count == 0 && check->config->setup.member_count > 1)
@@ -405,9 +410,10 @@ static void check_dns(struct check *check, const struct config_resource *config)
 	/* Warn that queries are not signed with a keytab. The periodic check skips this, so that
 	 * `status` does not repeat it: Active Directory leaves no choice. */
 	if (config->keytab[0] != '\0' && !check->is_periodic)
-		check_warning(check, check_name(config->name, "queries").text,
-		              "keytab signs only updates, so a forged answer to a query can hide a "
-		              "wrong record: use tsig_key if the server accepts one");
+		check_warning(
+		    check, check_name(config->name, "queries").text,
+		    "a keytab signs only DNS updates, not queries, so a forged answer can hide a "
+		    "wrong record: use tsig_key if the name server accepts one");
 	if (needs_programs && !check_programs(&on, config))
 		return;
 	for (unsigned i = 0; i < name.servers.count; i++)
@@ -447,7 +453,8 @@ static void ask_driver(struct check_subject *on, const struct config_resource *c
 
 	script_probe_call(&call, &resource, &config->status, on->user);
 	if (program_run(&call.options, config->status_timeout, &result, &error) != CODE_OK) {
-		check_warning(on->check, row.text, "the driver gives no status: %s", error.text);
+		check_warning(on->check, row.text,
+		              "cannot get a status from the replication driver: %s", error.text);
 		return;
 	}
 	status_reader_begin(&reader, setup);
@@ -460,7 +467,8 @@ static void ask_driver(struct check_subject *on, const struct config_resource *c
 		output_lines_end(&lines, platform_now());
 		memcpy(result.end.last_line, lines.last, sizeof lines.last);
 		program_describe(&result.end, &(struct given){.resource = config}, how, sizeof how);
-		check_warning(on->check, row.text, "the driver %s, and %s", error.text, how);
+		check_warning(on->check, row.text, "the replication driver %s, and %s", error.text,
+		              how);
 		return;
 	}
 	if (status_reader_limit(&reader, replicated_node_count(config))) {
@@ -469,8 +477,8 @@ static void ask_driver(struct check_subject *on, const struct config_resource *c
 	}
 	redact_output(&(struct given){.resource = config}, reader.detail);
 	(reader.status.state == COPY_BROKEN ? check_warning : check_ok)(
-	    on->check, row.text, "the copy is %s%s%s", copy_word(reader.status.state),
-	    reader.detail[0] != '\0' ? ": " : "", reader.detail);
+	    on->check, row.text, "the replicated data on this node is in state %s%s%s",
+	    copy_word(reader.status.state), reader.detail[0] != '\0' ? ": " : "", reader.detail);
 }
 
 static void check_replicated(struct check *check, const struct config_resource *config)
@@ -483,8 +491,8 @@ static void check_replicated(struct check *check, const struct config_resource *
 	if (!value_is_absolute(config->driver) &&
 	    platform_may_use(NULL, config->start.words, USE_EXECUTE, &error) == CODE_NOT_FOUND) {
 		check_missing(check, check_name(config->name, "driver").text,
-		              "%s is not installed: there is no %s; on Linux, see the package "
-		              "failoverd-drivers",
+		              "replication driver %s is not installed: there is no %s; on Linux, "
+		              "see the package failoverd-drivers",
 		              config->driver, config->start.words);
 		return;
 	}

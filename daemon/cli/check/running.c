@@ -135,7 +135,7 @@ static void add_lack_of_daemon(struct check *check, const char *finding)
 		if (json_equals(row, "verdict", "missing") && json_equals(row, "subject", subject))
 			return;
 	}
-	check_missing(check, subject, "the daemon finds: %s", colon + 2);
+	check_missing(check, subject, "the daemon's own check reports: %s", colon + 2);
 }
 
 static bool is_same_file(const char *one, const char *other)
@@ -193,9 +193,9 @@ static void check_applied_copy(struct check *check)
 
 	if (copy != 0 && in_use != 0 && copy != in_use)
 		check_warning(check, "applied copy",
-		              "the saved copy of the configuration in use is outdated, so a start "
-		              "would apply even an unsafe edit, and a push could not roll back: "
-		              "run `failoverd reload`");
+		              "the saved copy of the configuration in use is outdated, so a daemon "
+		              "restart would apply even an unsafe edit, and `config push` could "
+		              "not roll back: run `failoverd reload`");
 }
 
 /* Warns if this host yields its roles to others because of its version. */
@@ -219,8 +219,8 @@ static void check_version(struct check *check, const cJSON *status)
 		return;
 	const bool is_old = standings[self] == VERSION_TOO_OLD;
 	check_warning(check, "version",
-	              "%s is too %s for most members: this host owns a role only where no other "
-	              "node can; upgrade %s",
+	              "failoverd %s is too %s for most members: this host gets a role only if no "
+	              "other node can run it; upgrade %s",
 	              versions[self], is_old ? "old" : "new", is_old ? "it" : "the others");
 }
 
@@ -239,7 +239,8 @@ static void check_conflicts(struct check *check, const cJSON *status)
 		if (mac == NULL || json_double(conflicts, "ago_ms") > RECENT_MS)
 			continue;
 		check_warning(check, "address",
-		              "%s is not free: MAC address %s claims it; remove the address there",
+		              "the address of resource %s is not free: another host, with MAC "
+		              "address %s, claims it; remove the address there",
 		              json_string(resource, "name", "?"), mac);
 	}
 }
@@ -255,9 +256,9 @@ static void check_strays(struct check *check, const cJSON *status)
 
 		if (stray != NULL)
 			check_warning(check, json_string(resource, "name", "?"),
-			              "its address is on interface %s of this host, which does not "
-			              "own its role%s%s: "
-			              "configured by another program or by hand; remove it there",
+			              "the virtual address is on interface %s of this host, which "
+			              "does not own the role%s%s: it was added by another program "
+			              "or by hand; remove it",
 			              stray,
 			              network != NULL ? " and so reaches no other host in " : "",
 			              network != NULL ? network : "");
@@ -277,8 +278,8 @@ static enum code check_libraries(void *context, const char *name, const struct r
 	(void)error;
 	if (pid != 0)
 		check_warning(context, record->resource,
-		              "process %" PRId64
-		              " still uses %s, which was replaced: restart the resource",
+		              "process %" PRId64 " still uses %s, which was replaced on disk: "
+		                                 "restart the resource to load the new library",
 		              pid, file);
 	return CODE_OK;
 }
@@ -304,8 +305,8 @@ void check_status(struct check *check)
 enum { READS = 10, RACES = 3, SLOW_PART = 4 };
 
 /* The text added after a successful write race: what the race proved, and what it cannot prove. */
-static const char promises[] = "; of two concurrent writes, one succeeds; it must never "
-			       "forget a write that it has confirmed";
+static const char promises[] = "; of two concurrent writes, one succeeds, as required; not "
+			       "testable: the store must never lose a write that it has confirmed";
 
 static enum code try_store(const struct config *config, uint8_t witness, bool races,
                            struct span *longest, struct store_message *newest, struct error *error)
@@ -349,7 +350,7 @@ static bool has_lost_votes(const struct check *check, uint8_t witness, struct er
 	cJSON_Delete(status);
 	if (has_lost)
 		(void)error_set(text, CODE_OK,
-		                "no vote: the witness has no votes yet, or has lost them; "
+		                "no vote: the witness has no stored votes yet, or has lost them; "
 		                "`failoverd status` shows how to restore them");
 	return has_lost;
 }
@@ -370,10 +371,11 @@ static void check_access_of_service(struct check *check, uint8_t witness)
 		              "service's account",
 		              name);
 	else if (strcmp(health, "good") == 0)
-		check_ok(check, what, "the daemon can use %s", name);
+		check_ok(check, what, "the daemon can use witness %s", name);
 	else
-		check_warning(check, what, "for the daemon, %s is %s: see `failoverd status`", name,
-		              health);
+		check_warning(check, what,
+		              "the daemon reports that witness %s is %s: see `failoverd status`",
+		              name, health);
 	cJSON_Delete(status);
 }
 
@@ -398,7 +400,8 @@ static void check_store(struct check *check, uint8_t witness)
 	    races) {
 		check_access_of_service(check, witness);
 		if (code == CODE_DENIED) {
-			check_unknown(check, what, "cannot be tested with your account: %s",
+			check_unknown(check, what,
+			              "the witness share cannot be tested with your account: %s",
 			              text.text);
 			return;
 		}
@@ -422,8 +425,8 @@ static void check_store(struct check *check, uint8_t witness)
 		return;
 	}
 	check_warning(check, what,
-	              "answers take up to %s, more than a quarter of the lease, %s: its vote may "
-	              "come too late%s",
+	              "the witness takes up to %s to answer, more than a quarter of the lease "
+	              "(%s): its vote may come too late%s",
 	              longest, limit, races ? promises : "");
 }
 

@@ -70,18 +70,19 @@ static bool is_early(const struct report *report, uint8_t other)
 static void report_dependency(void *context, const struct dependency *dependency)
 {
 	static const char *const consequences[] = {
-	    [DEPENDENCY_FOREIGN] =
-		"which may be on another node: remove the dependency, or use one "
-		"role or `with`",
-	    [DEPENDENCY_TRIGGER] = "which stays active after a move and can start the role's "
-				   "units: ",
-	    [DEPENDENCY_MOUNT] = "which could stay mounted after a move: make it a resource of the "
-				 "role, with everywhere = yes if all nodes may have it",
+	    [DEPENDENCY_FOREIGN] = "which may be on another node: remove the dependency, put both "
+				   "in one role, or keep the roles together using `with`",
+	    [DEPENDENCY_TRIGGER] = "which stays active on the old node after a move and can start "
+				   "the role's units there: ",
+	    [DEPENDENCY_MOUNT] =
+		"which could stay mounted on the old node after a move: make it a resource of the "
+	        "role, with everywhere = yes if all nodes may have it",
 	    [DEPENDENCY_BOUND] = "which may be on another node: either role can stop or fail the "
 				 "other",
-	    [DEPENDENCY_LEFT] = "which is in no role and stays active after a move: ",
-	    [DEPENDENCY_FOLLOWER] = "which stops with it",
-	    [DEPENDENCY_LOCAL] = "which is on the same node",
+	    [DEPENDENCY_LEFT] =
+		"which is in no role and stays active on the old node after a move: ",
+	    [DEPENDENCY_FOLLOWER] = "which stops when this unit stops",
+	    [DEPENDENCY_LOCAL] = "which always runs on the same node",
 	};
 	struct report *report = context;
 	const enum dependency_kind kind = dependency->kind;
@@ -99,7 +100,8 @@ static void report_dependency(void *context, const struct dependency *dependency
 	               dependency->word, is_direct ? "" : " of ", is_direct ? "" : dependency->from,
 	               managed == NULL ? "" : " of role ",
 	               managed == NULL ? "" : first_role(report->check->config, managed->resource),
-	               early ? "out of order: list that resource first" : consequences[kind],
+	               early ? "out of order: list that resource first in the role's resources"
+	                     : consequences[kind],
 	               remedy);
 	if (kind == DEPENDENCY_FOREIGN || kind == DEPENDENCY_TRIGGER || kind == DEPENDENCY_MOUNT) {
 		check_unsafe(report->check, report->row, "%s", text);
@@ -123,8 +125,8 @@ static void check_duplicates(struct report *report, const struct managed *manage
 		if (other->digest != own->digest || !other->is_foreign)
 			continue;
 		check_unsafe(report->check, report->row,
-		             "resource %s of role %s starts %s, too: keep one resource, and list "
-		             "it in both roles",
+		             "resource %s of role %s starts %s, too, so it could run on two nodes: "
+		             "keep one resource, and list it in both roles",
 		             config->resources[other->resource].name,
 		             first_role(config, other->resource), report->unit);
 	}
@@ -189,7 +191,8 @@ struct service_rows {
 /* Returns the reason why no resource of a role should run here, to follow "runs although". */
 static const char *why_not(const struct check *check)
 {
-	return check->guard == 0 ? "the daemon is not running" : "this host does not own its role";
+	return check->guard == 0 ? "the daemon is not running"
+	                         : "this host does not own the resource's role";
 }
 
 /* Only a resource of type service waits until the unit's control group is empty. */
@@ -199,11 +202,10 @@ static void check_children(const struct service_rows *row, const struct service 
 
 	if (service->leaves_children && service->is_named && resource->type == RESOURCE_SCRIPT &&
 	    !resource->everywhere && !resource->accepts_overlap)
-		check_warning(
-		    row->check, check_name(resource->name, "stop").text,
-		    "the KillMode of %s lets its child processes outlive a stop, so they may run "
-		    "on two nodes: use type = service",
-		    service->name);
+		check_warning(row->check, check_name(resource->name, "stop").text,
+		              "the KillMode of %s lets its child processes outlive a stop, so they "
+		              "may run on two nodes: give the resource type = service",
+		              service->name);
 }
 
 static void check_starter(void *context, const struct service *found)
@@ -228,18 +230,25 @@ static void check_starter(void *context, const struct service *found)
 		check_missing(row->check, what, "%s is a display name; the service name is %s",
 		              service->name, service->real_name);
 	} else if (service->is_absent) {
-		check_missing(row->check, what, "there is no %s on this host", service->name);
+		check_missing(
+		    row->check, what,
+		    "there is no %s on this host: install the service, or correct its name",
+		    service->name);
 	} else if (row->resource->everywhere && service->is_named && !row->is_guess) {
-		check_ok(row->check, what, "%s may run on every node", service->name);
+		check_ok(row->check, what,
+		         "%s may run on every node, because the resource has everywhere = yes",
+		         service->name);
 	} else if (service->wanted_by[0] != '\0') {
-		check_unsafe(row->check, what, "%s is also started by %s, on any node: %s",
+		check_unsafe(row->check, what,
+		             "%s is also started by %s, even on nodes without the role: %s",
 		             service->name, service->wanted_by, service->remedy);
 	} else if (service->is_active && check_is_down(row->check, row->resource)) {
 		services_remedy(SERVICE_FAULT_RUNS, service->name, remedy);
 		check_warning(row->check, what, "%s runs although %s: %s", service->name,
 		              why_not(row->check), remedy);
 	} else {
-		check_ok(row->check, what, "only the daemon starts %s", service->name);
+		check_ok(row->check, what, "only the daemon starts %s, as it should be",
+		         service->name);
 	}
 }
 
@@ -345,7 +354,8 @@ void check_running(struct check *check, const struct config_resource *resource)
 	if (process == 0 || !check_is_down(check, resource) || is_run_for_another(check, resource))
 		return;
 	(void)snprintf(what, sizeof what, "%s process", resource->name);
-	check_warning(check, what, "process %" PRId64 " runs the same command although %s", process,
+	check_warning(check, what,
+	              "process %" PRId64 " runs the resource's start command although %s", process,
 	              why_not(check));
 }
 
@@ -404,11 +414,12 @@ static void check_timeouts(struct check *check, const struct config_resource *co
 	compare_timeouts(check, config, "stop", unit.stop_timeout, "stop_timeout",
 	                 config->stop_timeout, remove_key);
 	if (look_up_unit(OWN_UNIT, &own))
-		compare_timeouts(
-		    check, config, "stop",
-		    config->stop_timeout.ns > 0 ? config->stop_timeout : unit.stop_timeout,
-		    "TimeoutStopSec of failoverd.service", own.stop_timeout,
-		    "raise it with systemctl edit failoverd, or a shutdown may kill the unit");
+		compare_timeouts(check, config, "stop",
+		                 config->stop_timeout.ns > 0 ? config->stop_timeout
+		                                             : unit.stop_timeout,
+		                 "TimeoutStopSec of failoverd.service", own.stop_timeout,
+		                 "raise it with systemctl edit failoverd, or a shutdown may kill "
+		                 "the unit before it has stopped");
 }
 
 /* Returns the longest time that the resource may take to stop, or 0 if it stops at once. */
@@ -449,8 +460,8 @@ void check_role_stop_time(struct check *check, uint8_t role)
 	write_timeout(own.stop_timeout, ours);
 	(void)snprintf(row, sizeof row, "role %s", config->setup.roles[role].name);
 	check_warning(check, row,
-	              "its resources may take %s to stop, but TimeoutStopSec of %s is %s: raise it "
-	              "with systemctl edit failoverd, or a shutdown may kill them",
+	              "the role's resources may take %s to stop, but TimeoutStopSec of %s is %s: "
+	              "raise it with systemctl edit failoverd, or a shutdown may kill them",
 	              theirs, OWN_UNIT, ours);
 }
 
@@ -472,14 +483,16 @@ static bool find_defect(const struct unit *unit, const struct service *service, 
 	services_remedy(service->is_masked ? SERVICE_FAULT_BARRED : SERVICE_FAULT_HOLLOW, name,
 	                remedy);
 	if (service->is_masked)
-		return error_set(error, CODE_DENIED, "nothing can start %s: %s", name, remedy) !=
-		       CODE_OK;
+		return error_set(error, CODE_DENIED,
+		                 "nothing can start %s, because it is masked or disabled: %s", name,
+		                 remedy) != CODE_OK;
 	if (strcmp(service->name, name) != 0)
 		return error_set(error, CODE_INVALID, "%s is an alias of %s: set unit = %s", name,
 		                 service->name, service->name) != CODE_OK;
 	if (service->is_hollow)
 		return error_set(error, CODE_INVALID,
-		                 "%s starts nothing itself; set unit to the instance that does, %s",
+		                 "%s starts nothing itself; set the key unit to the instance that "
+		                 "runs the service, %s",
 		                 name, remedy) != CODE_OK;
 	return false;
 }
@@ -529,32 +542,34 @@ static void judge_unit(void *context, const struct service *service)
 	check_parameters(unit);
 	if (service->skips_stop && unit->resource->kill_suffices != KILL_SUFFICES &&
 	    !unit->resource->everywhere && !unit->check->is_periodic)
-		check_warning(
-		    unit->check, check_name(unit->resource->name, "crash").text,
-		    "systemd skips the ExecStop= of %s after a crash, and the role then waits "
-		    "for an operator: repeat the command in ExecStopPost=, or see kill_suffices",
-		    name);
+		check_warning(unit->check, check_name(unit->resource->name, "crash").text,
+		              "systemd skips the ExecStop= of %s after a crash, and the role then "
+		              "waits for an operator: repeat the stop command in ExecStopPost=, or "
+		              "see the key kill_suffices",
+		              name);
 	if (service->escapes_kill && unit->resource->kill_suffices == KILL_SUFFICES)
 		check_unsafe(unit->check, unit->row,
 		             "killing the processes of %s does not stop its container: remove "
 		             "kill_suffices, or use podman run --cgroups split",
 		             name);
 	if (!service_can_be_killed(name) && !unit->resource->everywhere)
-		check_warning(
-		    unit->check, unit->row,
-		    "%s has no process of its own, and is never killed: if its stop is slow or the "
-		    "daemon dies, it may run on two nodes; set fence if that does harm",
-		    name);
+		check_warning(unit->check, unit->row,
+		              "service %s has no process of its own, and is never killed: if it "
+		              "stops slowly or the daemon dies, it may run on two nodes; if that "
+		              "is harmful, set fence for the role",
+		              name);
 	if (service->is_outdated) {
 		services_remedy(SERVICE_FAULT_OUTDATED, name, remedy);
-		check_warning(unit->check, unit->row,
-		              "the files of %s have changed and are not in effect: %s", name,
-		              remedy);
+		check_warning(
+		    unit->check, unit->row,
+		    "the unit files of %s have changed, and the changes are not in effect: %s",
+		    name, remedy);
 	}
 	if (service->is_restarted && !unit->resource->everywhere) {
 		services_remedy(SERVICE_FAULT_RESTARTED, name, remedy);
 		check_warning(unit->check, unit->row,
-		              "the host restarts %s by itself, even after the role has left: %s",
+		              "the host restarts %s by itself, even after the role has moved to "
+		              "another node: %s",
 		              name, remedy);
 	}
 }
@@ -583,14 +598,14 @@ void check_stop_time(struct check *check, const struct config_resource *resource
 	span_text(span_ms(time.longest.ns / 1000000 + 1), longest);
 	if (!time.is_known)
 		check_ok(check, row.text,
-		         "the stop time was not measured since this host booted; it should be at "
-		         "most half of the setting `release` (%s)",
+		         "the resource's stop time was not measured since this host booted; it "
+		         "should be at most half of the setting `release` (%s)",
 		         release);
 	else if (stop_time_is_long(&time, timing))
 		check_warning(check, row.text,
 		              "the stop took up to %s, more than half of release (%s): after a "
-		              "lost lease another node may start it before it is down; set a "
-		              "longer release, or escalate, watchdog or fence",
+		              "lost lease, another node may start the resource before it is down "
+		              "here; set a longer release, or escalate, watchdog or fence",
 		              longest, release);
 	else
 		check_ok(check, row.text, "the longest stop took %s; the setting `release` is %s",
@@ -619,7 +634,10 @@ void check_followed_service(struct check *check, const struct config_resource *c
 
 	(void)snprintf(row, sizeof row, "%s service", config->name);
 	if (look_up_unit(title.text, &view))
-		check_ok(check, row, "%s is installed, and the role follows it", title.text);
+		check_ok(
+		    check, row,
+		    "%s is installed; the role runs only on a node where this service is running",
+		    title.text);
 	else
 		check_missing(check, row,
 		              "the service %s is not found, so this node cannot own the role: "

@@ -214,7 +214,7 @@ static void print_preset(const struct sample *sample, const struct pauses *pause
 
 	(void)printf("  %-7s  %-7s  ", preset_word(preset), span_string(lease).text);
 	if (!is_known && lost == 0)
-		(void)printf("unknown: measure it with a shorter heartbeat\n");
+		(void)printf("unknown: measure again with a shorter heartbeat interval\n");
 	else
 		(void)printf("%" PRIu64 " time%s%s\n", lost, lost == 1 ? "" : "s",
 		             is_known ? "" : " or more");
@@ -224,7 +224,7 @@ static void print_pauses(const struct pauses *pauses)
 {
 	if (pauses->sample.count == 0)
 		return;
-	(void)printf("The longest pauses of this host:");
+	(void)printf("The longest pauses of this host (scheduling delays):");
 	for (unsigned i = 0; i < PAUSES_SHOWN; i++)
 		(void)printf("%s %.1f ms", i == 0 ? "" : ",", (double)pauses->longest[i].ns / 1e6);
 	(void)printf("%s\n", pauses->is_ordinary ? " (without real-time priority)" : "");
@@ -260,7 +260,8 @@ static void print_disks(const struct options *options)
 
 	if (gather_quietly(options->run_dir, &question, &found, &error) != CODE_OK)
 		return;
-	(void)printf("\nState disks, since each daemon started:\n");
+	(void)printf("\n"
+	             "Sync times of the state disks, since each daemon started:\n");
 	cJSON_ArrayForEach(member, json_get(found, "members"))
 	{
 		const char *warning = check_disk_warning(member);
@@ -307,8 +308,8 @@ void check_short_lease(struct check *check)
 		return;
 	if (latency_probe(&error) == CODE_OK)
 		check_ok(check, "latency",
-		         "an owner can keep its processors out of deep sleep states, which delay "
-		         "heartbeats");
+		         "while it owns a role, this host can keep its processors out of deep "
+		         "sleep states, which delay heartbeats");
 	else
 		check_warning(check, "latency", "%s", error.text);
 	status = check_ask_status(check);
@@ -332,10 +333,13 @@ enum exit_code check_timing(const struct options *options, struct span duration)
 	if (result != EXIT_DONE)
 		return result;
 	if (waits && now.incarnation != before.incarnation)
-		return command_fail(options, "the daemon was restarted meanwhile; measure again");
+		return command_fail(
+		    options, "the daemon was restarted during the measurement; measure again");
 	if (now.count <= before.count)
-		return command_fail(options, "no lease could have been renewed: this member hears "
-		                             "no majority, or its daemon has just started");
+		return command_fail(
+		    options,
+		    "nothing was measured, because no lease could have been renewed: this member "
+		    "hears no majority of the voters, or its daemon has just started");
 	subtract(&now, &before);
 	print(&now, &pauses, duration);
 	print_disks(options);

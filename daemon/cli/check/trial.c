@@ -91,7 +91,7 @@ static void describe(const struct check_subject *on, const struct given *given,
 		(void)snprintf(how, sizeof how, "was killed by %s", end->cause);
 	(void)error_set(text, CODE_DENIED, "%s%s%s%s %s%s%s", given->command->words,
 	                on->user != NULL ? " as user " : "", on->user != NULL ? on->user->name : "",
-	                on->check->is_in_unit ? " in the sandbox of the unit" : "", how,
+	                on->check->is_in_unit ? " in failoverd's systemd sandbox" : "", how,
 	                quote[0] != '\0' ? ": " : "", quote);
 }
 
@@ -145,7 +145,9 @@ static enum code run(const struct check_subject *on, const struct config_resourc
 	struct user self;
 
 	if (on->check->trials.ns >= span_ms(ALL_MS).ns)
-		return error_set(error, CODE_TIMEOUT, "not run: other commands took too long");
+		return error_set(error, CODE_TIMEOUT,
+		                 "not run: the trial runs of other commands have used up the "
+		                 "check's time limit");
 	if (!subject_can_act(on))
 		return error_set(error, CODE_DENIED,
 		                 "not run: this check cannot switch to the command's user");
@@ -180,7 +182,8 @@ static void subject_try(struct check_subject *on, const struct config_resource *
 	 * resource from coming up is still tried. */
 	const bool is_busy = strcmp(event, "status") == 0 ? !check_is_down(check, resource) : is_up;
 	if (is_busy && (check->is_periodic || check_is_file_in_use(check)))
-		check_ok(on->check, row, "the daemon already runs this command here");
+		check_ok(on->check, row,
+		         "no trial run is needed: the daemon already runs this command here");
 	else if (run(on, resource, event, command, limit, &result, &error) != CODE_OK)
 		check_unknown(on->check, row, "%s", error.text);
 	else
@@ -248,10 +251,14 @@ void check_health_port(struct check *check, const struct config_resource *resour
 		check_missing(check, row.text, "%s%.*s", result.end.problem,
 		              (int)strcspn(output, "\r\n"), output);
 	else if (check->is_periodic || check_is_file_in_use(check))
-		check_ok(check, row.text, "TCP port %u is open: the role is here", resource->port);
+		check_ok(check, row.text,
+		         "TCP port %u is open, as expected: this node runs the role",
+		         resource->port);
 	else
-		check_unknown(check, row.text, "TCP port %u is in use, perhaps by the role",
-		              resource->port);
+		check_unknown(
+		    check, row.text,
+		    "TCP port %u is in use, perhaps by the role's own health_port resource",
+		    resource->port);
 }
 
 /* --- probes */
@@ -433,7 +440,8 @@ static void try_command(struct check *check, const char *what, const struct conf
 	if (run_once(match, &content))
 		report(check, what, &content);
 	else
-		check_unknown(check, what, "no process could be created to try the command");
+		check_unknown(check, what,
+		              "the command was not tested: no process could be created for it");
 }
 
 static void check_files(struct check *check, const char *what, const struct config_match *match)

@@ -237,10 +237,11 @@ static enum code race(struct trial *trial)
 	if (winners == 1 && answers[0]->mark.number == before.number + 1 &&
 	    memcmp(&answers[0]->mark, &answers[1]->mark, sizeof answers[0]->mark) == 0)
 		return CODE_OK;
-	return error_set(trial->error, CODE_INVALID,
-	                 "%u of two concurrent writes succeeded: with this store two "
-	                 "nodes could own a role at the same time; do not use it",
-	                 winners);
+	return error_set(
+	    trial->error, CODE_INVALID,
+	    "%u of two concurrent writes succeeded instead of exactly one: with this store as a "
+	    "witness, two nodes could own a role at the same time; do not use it",
+	    winners);
 }
 
 static enum code clear(struct trial *trial)

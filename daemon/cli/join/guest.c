@@ -99,7 +99,9 @@ static void take_reply(struct guest *guest, const uint8_t *message, size_t lengt
 	else if (guest->settings.is_reverse)
 		drop_stranger(guest);
 	else
-		fail(guest, CODE_DENIED, "the remote host does not have this token");
+		fail(guest, CODE_DENIED,
+		     "the remote host does not have this token: it may be mistyped or meant for "
+		     "another host");
 }
 
 static void store(struct guest *guest, const char *text, size_t length, bool is_private)
@@ -131,7 +133,8 @@ static void take_step(struct guest *guest, const char *step, size_t length)
 		link_send(guest->link, message,
 		          join_seal(&guest->session, JOIN_RESULT, message, size));
 	} else {
-		fail(guest, CODE_SYSTEM, "there is no memory for the result of a step");
+		fail(guest, CODE_SYSTEM,
+		     "out of memory while sending the result of a setup step to the inviting host");
 	}
 	free(message);
 	free(result);
@@ -185,7 +188,9 @@ static void ended(void *context, const char *why)
 		return;
 	}
 	if (guest->stage == GUEST_WAITS)
-		(void)snprintf(text, sizeof text, "the invitation has ended: %s", why);
+		(void)snprintf(text, sizeof text,
+		               "the invitation has ended before this host could finish joining: %s",
+		               why);
 	else if (link_is_connected(guest->link))
 		(void)snprintf(text, sizeof text,
 		               "the remote host does not accept this token: it was mistyped, is "
@@ -206,7 +211,8 @@ static void expired(uv_timer_t *timer)
 {
 	struct guest *guest = timer->data;
 	if (guest->settings.is_reverse && guest->stage == GUEST_GREETS)
-		fail(guest, CODE_TIMEOUT, "no host with this token has connected to this address");
+		fail(guest, CODE_TIMEOUT,
+		     "timed out: no inviting host with this token has connected to this address");
 	else
 		ended(guest, "no answer");
 }

@@ -210,7 +210,7 @@ static void take_request(struct visitor *visitor, uint8_t *message, size_t lengt
 		return;
 	}
 	if (inviter->is_over) {
-		refuse(visitor, "the token has been used");
+		refuse(visitor, "the token has been used already, and is valid only once");
 		return;
 	}
 	const struct inviter_guests guests = collect(inviter, visitor);
@@ -375,8 +375,9 @@ static enum code listen_there(struct inviter *inviter, struct error *error)
 	if (failed == 0)
 		return CODE_OK;
 	return error_set(error, failed == UV_EADDRINUSE ? CODE_EXISTS : CODE_SYSTEM,
-	                 "%s, TCP port %u: %s", address_string(&settings->address).text,
-	                 settings->port, uv_strerror(failed));
+	                 "cannot listen on %s, TCP port %u: %s",
+	                 address_string(&settings->address).text, settings->port,
+	                 uv_strerror(failed));
 }
 
 enum code inviter_open(struct inviter **inviter, const struct inviter_settings *settings,

@@ -162,7 +162,7 @@ static void describe_unfit(struct cause *cause, const struct incident *incident,
                            const struct journal_entry *loss)
 {
 	const struct journal_entry *unable = own_last(incident, loss, "unable");
-	describe(cause, "%s cannot run it", incident->from);
+	describe(cause, "%s cannot run the role", incident->from);
 	if (is_later(unable, own_last(incident, loss, "fit")))
 		describe(cause, ": %s", after_name(after_name(unable->text)));
 }
@@ -215,10 +215,12 @@ static void describe_penalty(struct cause *cause, const struct incident *inciden
                              const struct journal_entry *loss)
 {
 	const struct journal_entry *penalty = find_penalty(incident, loss);
-	describe(cause, "%s had a lower penalty than %s", loss->peer, incident->from);
+	describe(cause, "%s had a lower penalty for failing probes than %s", loss->peer,
+	         incident->from);
 	if (penalty == NULL)
 		return;
-	describe(cause, ", which had %u", (unsigned)journal_number(penalty, "penalty"));
+	describe(cause, ", which had a penalty of %u",
+	         (unsigned)journal_number(penalty, "penalty"));
 	if (strcmp(penalty->role, loss->role) != 0)
 		describe(cause, " for %s", penalty->role);
 	describe(cause, ": %s", after_name(after_name(penalty->text)));
@@ -279,8 +281,8 @@ static void describe_lease_over(struct cause *cause, const struct incident *inci
 	} else if (incident_votes_were_late(incident)) {
 		describe(
 		    cause,
-		    "the timing is too short: votes reached %s too late for its lease of %u ms; "
-		    "see `failoverd check --timing`",
+		    "the lease is too short: votes reached %s too late for its lease of %u ms; see "
+		    "`failoverd check --timing`",
 		    from,
 		    (unsigned)journal_number(own_next(incident, loss, "last-votes"), "lease_ms"));
 	} else if (absent != NULL) {
@@ -335,7 +337,7 @@ static void describe_decision(struct cause *cause, const struct incident *incide
 	else if (entry_is(entry, "restarting"))
 		describe_who(cause, incident, "it was restarted", entry, "restart", NULL);
 	else if (entry_is(entry, "stalled"))
-		describe(cause, "its resources on %s stopped responding", incident->from);
+		describe(cause, "the role's resources on %s stopped responding", incident->from);
 	else if (entry_is(entry, "lease-over"))
 		describe_lease_over(cause, incident, entry);
 	else
@@ -401,7 +403,7 @@ static void explain_by_owner(struct cause *cause, const struct incident *inciden
 		its.role = leader->role;
 		its.loss = leader;
 		its.epoch = leader->epoch;
-		describe(cause, "it stopped together with role %s: ", leader->role);
+		describe(cause, "it had to stop together with role %s: ", leader->role);
 		describe_decision(cause, &its, leader);
 	} else {
 		describe_decision(cause, incident, decision);
@@ -431,9 +433,8 @@ static void describe_silence(struct cause *cause, const struct incident *inciden
 		describe(cause,
 		         ", and has not been heard since: it is powered off, hung or cut off");
 	else if (journal_number(back, "incarnation") == journal_number(lost, "incarnation"))
-		describe(cause,
-		         "; its daemon did not end, so its network was interrupted, or the host "
-		         "was frozen");
+		describe(cause, "; its daemon kept running, so its network was interrupted, or the "
+		                "host was frozen");
 	else
 		describe(cause, "; its daemon started again later, so it or its host had failed");
 }
@@ -485,13 +486,14 @@ static void describe_hand_over(struct cause *cause, const struct incident *incid
 		const char *word, *text;
 	} reasons[] = {
 	    {"failed-here", "it failed on %s"},
-	    {"unreachable", "%s was not heard in time"},
+	    {"unreachable", "the heartbeats of %s did not arrive in time"},
 	    {"paused", "%s was drained"},
 	    {"leaving", "the daemon on %s was shut down"},
-	    {"resource-unfit", "%s cannot run it"},
-	    {"not-heard-on-network", "%s was not heard on the network of its address"},
-	    {"not-listed", "the configuration no longer lets %s own it"},
-	    {"constraint", "another role does not allow it on %s"},
+	    {"resource-unfit", "%s cannot run the role"},
+	    {"not-heard-on-network",
+	     "no heartbeats from %s arrived on the network of the role's address"},
+	    {"not-listed", "the configuration no longer lets %s own the role"},
+	    {"constraint", "a constraint with another role does not allow this role on %s"},
 	};
 	const struct journal_entry *sign = &incident->entries[incident->sign];
 	const struct journal_entry *candidates = incident_last(
@@ -525,7 +527,9 @@ static void explain_by_others(struct cause *cause, const struct incident *incide
 	else if (is_later(seen_last(incident, "member-leaving"), back))
 		describe(cause, "the daemon on %s was shut down", incident->from);
 	else if (is_later(seen_last(incident, "member-one-way"), back))
-		describe(cause, "%s was heard, but did not hear the others", incident->from);
+		describe(cause,
+		         "%s could send heartbeats, but received none from the other members",
+		         incident->from);
 	else
 		describe_hand_over(cause, incident);
 }
@@ -593,9 +597,9 @@ static void describe_obstacle(struct cause *cause, const struct incident *incide
 	    incident_last(incident, incident->end, (struct wanted_entry){"wanted", NULL, NULL});
 	if (wanted != NULL && incident_index(incident, wanted) > incident->sign &&
 	    strcmp(wanted->reason, "started") == 0)
-		describe(cause, "; it was started again, but has not come up");
+		describe(cause, "; an operator started the role again, but it has not come up");
 	if (is_later(unowned, incident->next) && strcmp(unowned->reason, "stopped") != 0)
-		describe(cause, "; %s cannot acquire it: %s", unowned->member,
+		describe(cause, "; %s cannot acquire the role: %s", unowned->member,
 		         after_name(after_name(unowned->text)));
 }
 
@@ -646,7 +650,7 @@ void cause_find(const struct incident *incident, struct cause *cause)
 	    incident, incident->end, (struct wanted_entry){"fenced", NULL, incident->from});
 	*cause = (struct cause){.asked_on = "", .successor = ""};
 	if (incident->from[0] == '\0')
-		describe(cause, "the journals show no earlier owner");
+		describe(cause, "the journals show no earlier owner of the role");
 	else if (incident->loss != NULL)
 		explain_by_owner(cause, incident);
 	else
@@ -656,7 +660,7 @@ void cause_find(const struct incident *incident, struct cause *cause)
 	const struct journal_entry *stuck = incident_next(
 	    incident, incident->sign, (struct wanted_entry){"stop-failed", NULL, NULL});
 	if (stuck != NULL && incident_index(incident, stuck) < incident->end)
-		describe(cause, "; its stop failed on %s: %s", stuck->member, stuck->text);
+		describe(cause, "; stopping the role failed on %s: %s", stuck->member, stuck->text);
 	describe_loss(cause, incident);
 	cause->is_planned = cause->is_planned && !has_gone_wrong(incident, cause);
 	if (!incident->is_over)

@@ -70,7 +70,7 @@ static const struct garbage {
     {"{\"verb\":\"status\"", "not a line of JSON"},
     {"[1,2]", "expected an object"},
     {"null", "expected an object"},
-    {"{}", "no \"verb\""},
+    {"{}", "the key \"verb\" is missing"},
     {"{\"verb\":7}", "\"verb\": expected a word"},
     {"{\"verb\":\"\"}", "\"verb\": expected a word"},
     {"{\"verb\":\"abcdefghijklmnop\"}", "\"verb\": expected a word"},

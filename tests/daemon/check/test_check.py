@@ -251,7 +251,10 @@ def test_check_looks_at_the_logs_of_every_command(host):
         ("/usr/bin/env A=b no-such-program", "program: no-such-program: not found by /usr/bin/env"),
         ("/usr/bin/nice -n 5 /nowhere/app", "program: /nowhere/app: No such file"),
         ("/usr/bin/nice -n 5 /etc/passwd", "program: /etc/passwd: Permission denied"),
-        ('"/bin/sleep 4321"', "command: /bin/sleep 4321: no such file; quotes make one word"),
+        (
+            '"/bin/sleep 4321"',
+            "command: /bin/sleep 4321: no such file; quoted text is taken as one file name",
+        ),
     ],
 )
 def test_check_looks_at_what_a_program_is_told_to_run(host, command, says):
@@ -317,7 +320,12 @@ def test_a_huge_configuration_is_refused_unread(host):
 @pytest.mark.parametrize(
     "use,code,says",
     [
-        ("off", DONE, "ok       watchdog: off: an owner whose kernel hangs is not reset"),
+        (
+            "off",
+            DONE,
+            "ok       watchdog: off: no watchdog resets this host if its kernel hangs while it "
+            "owns a role",
+        ),
         ("auto", DONE, "warning  watchdog: /nowhere/dog: cannot access it: No such file"),
         ("required", REFUSED, "MISSING  watchdog: /nowhere/dog: cannot access it: No such file"),
     ],
@@ -395,7 +403,10 @@ def test_check_needs_only_the_status_for_a_role_that_never_fences(host):
     host.write(host.good().replace("[role web]\n", "[role web]\nfence = on-proof\n") + agents)
     result = host.check()
     assert result.code == DONE, result.out
-    assert "ok       fence beta: /bin/false; asked as soon as the node is silent" in result.out
+    assert (
+        "ok       fence beta: /bin/false; the node's power status is queried as soon as "
+        "its heartbeats stop" in result.out
+    )
 
 
 def test_check_misses_an_agent_that_is_not_installed(host):

@@ -41,7 +41,7 @@ def test_an_agent_with_what_it_needs_is_fine(host):
 def test_an_agent_that_is_missing_is_named_with_its_package(host):
     result = check(host, "ocf:heartbeat:Filesytem")
     assert result.code == REFUSED
-    assert "MISSING  app agent: ocf:heartbeat:Filesytem is not installed" in result.out
+    assert "MISSING  app agent: OCF agent ocf:heartbeat:Filesytem is not installed" in result.out
     assert "it is in the package resource-agents" in result.out
 
 
@@ -79,16 +79,19 @@ def test_what_the_agent_finds_wrong_is_quoted(host):
 
 def test_times_that_are_not_set_are_those_of_the_agent(host):
     result = check(host, "ocf:heartbeat:Dummy", "stop_timeout = 45s")
-    assert "app agent: start may take 20s, stop 45s, monitor 20s every 10s" in result.out
+    assert (
+        "app agent: the agent's start may take 20s, stop 45s, monitor 20s; monitor runs "
+        "every 10s" in result.out
+    )
 
 
 def test_an_agent_that_may_need_to_be_promoted_is_warned_of(host):
     """Only its meta-data tells, as with agents of other providers."""
     result = check(host, "ocf:heartbeat:Stateful", f"param.state = {host.path}/state")
     assert result.code == DONE, result.text
-    assert "warning  app agent: the agent has an action promote, which" in result.out
+    assert "warning  app agent: the OCF agent has a promote action, which" in result.out
 
 
 def test_an_agent_that_is_known_to_work_without_promotion_is_not(host):
     result = check(host, "ocf:heartbeat:pgsql")
-    assert "app agent: start may take 2m" in result.out and "promote" not in result.out
+    assert "app agent: the agent's start may take 2m" in result.out and "promote" not in result.out

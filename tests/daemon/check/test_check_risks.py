@@ -75,7 +75,7 @@ def check_with_file(host, hidden, path, text):
 def test_an_array_that_udev_may_assemble_is_warned_of(host, line, is_risky):
     with_resource(host, "type = ocf", "agent = ocf:heartbeat:mdraid")
     out = check_with_file(host, "/etc", "/etc/mdadm/mdadm.conf", line)
-    assert ("warning  app agent: udev may assemble the array" in out) == is_risky, out
+    assert ("warning  app agent: udev may assemble the RAID array" in out) == is_risky, out
 
 
 @pytest.mark.parametrize("line, is_risky", [("", True), ("$errorActionPreference = 'Stop'", False)])
@@ -83,13 +83,15 @@ def test_a_powershell_script_that_ignores_errors_is_warned_of(host, line, is_ris
     stop = program(host, "stop.ps1", f"#!/bin/sh\n{line}\n")
     with_resource(host, "type = script", "start = /bin/true", f"stop = {stop}")
     out = host.check().out
-    assert (f"warning  app script: {stop} exits with 0" in out) == is_risky, out
+    assert (f"warning  app script: PowerShell script {stop} exits with 0" in out) == is_risky, out
 
 
 @pytest.mark.parametrize("vendor, is_virtual", [("VMware, Inc.", True), ("Dell Inc.", False)])
 def test_the_risks_of_a_virtual_machine_are_named(host, vendor, is_virtual):
     out = check_with_file(host, "/sys/class", "/sys/class/dmi/id/sys_vendor", vendor)
-    assert ("unknown  virtual machine: a restored snapshot" in out) == is_virtual, out
+    assert (
+        "unknown  virtual machine: failoverd may not notice that this VM was restored" in out
+    ) == is_virtual, out
 
 
 @pytest.mark.parametrize("device, is_risky", [("/dev/null", True), ("/dev/watchdog", False)])
@@ -106,7 +108,9 @@ def test_sbd_without_a_watchdog_is_reported(host, device, is_risky):
 def test_a_lease_that_is_too_short_for_a_reboot_is_warned_of(host, timing, is_idle):
     host.write(host.good().replace(PORT_LINE, f"{PORT_LINE}\nescalate = reboot\ntiming = {timing}"))
     out = host.check().out
-    assert ("warning  escalate: a stuck resource of role web" in out) == is_idle, out
+    assert (
+        "warning  escalate: the host is not rebooted for a stuck resource of role web" in out
+    ) == is_idle, out
 
 
 @pytest.mark.parametrize("value", ["0", "1"])

@@ -34,7 +34,7 @@ static cJSON *cluster(const char *beta, const char *gamma)
 
 #define FINE "\"ok\":true,\"document\":{\"version\":\"1.0\",\"config\":\"c\",\"voters\":\"v\"}"
 
-/* "beta gamma TEXT|" for each finding of the list, with the first 44 characters of its text. */
+/* "beta gamma TEXT|" for each finding of the list, with the first 76 characters of its text. */
 static const char *list(const cJSON *found, const char *name)
 {
 	static char out[2048];
@@ -49,7 +49,7 @@ static const char *list(const cJSON *found, const char *name)
 		cJSON_ArrayForEach(member, cJSON_GetObjectItem(item, "members")) used +=
 		    (size_t)snprintf(out + used, sizeof out - used, "%s ",
 		                     cJSON_GetStringValue(member));
-		used += (size_t)snprintf(out + used, sizeof out - used, "%.44s|", text);
+		used += (size_t)snprintf(out + used, sizeof out - used, "%.76s|", text);
 	}
 	return out;
 }
@@ -84,9 +84,10 @@ START_TEST(a_slow_or_full_disk_is_named)
 {
 	finds(DISK "{\"sync_ms\":900,\"slowest_sync_ms\":9000}}", DISK "{\"free_mib\":16}}", "",
 	      "");
-	finds(DISK "{\"sync_ms\":1100}}", DISK "{\"free_mib\":15}}", "",
-	      "beta the state disk is slow: commands and some vo|"
-	      "gamma the state disk is almost full: journal and r|");
+	finds(
+	    DISK "{\"sync_ms\":1100}}", DISK "{\"free_mib\":15}}", "",
+	    "beta the disk of the state directory is slow, which delays operator commands and |"
+	    "gamma the state disk is almost full: the journal and the event recording will have|");
 }
 END_TEST
 
@@ -97,34 +98,39 @@ END_TEST
 START_TEST(a_host_without_a_recent_check_is_named)
 {
 	finds(CHECKED "2000}}", CHECKED "null}}", "",
-	      "gamma the host has not been checked yet: run `fail|");
-	finds(CHECKED "60000}}", FINE, "", "beta the host's check results are not current: ru|");
+	      "gamma the host has not been checked yet: run `failoverd check` there|");
+	finds(CHECKED "60000}}", FINE, "",
+	      "beta the host's check results are not current: run `failoverd check` there|");
 }
 END_TEST
 
 START_TEST(what_should_be_the_same_is_compared)
 {
 	finds("\"ok\":true,\"document\":{\"version\":\"1.1\",\"config\":\"d\",\"voters\":\"w\"}",
-	      FINE, "beta the voter set differs from that of alpha: th|",
+	      FINE,
+	      "beta this member's set of voters differs from that of alpha: the two members do n|",
 	      "beta the configuration differs from that of alpha|"
-	      "beta version 1.1 runs there, and 1.0 on alpha|");
+	      "beta the failoverd versions differ: this member runs 1.1, but 1.0 runs on alpha|");
 }
 END_TEST
 
 START_TEST(a_version_that_is_too_new_for_most_is_named)
 {
 	finds("\"ok\":true,\"document\":{\"version\":\"1.2\",\"config\":\"c\",\"voters\":\"v\"}",
-	      FINE, "", "beta version 1.2 there is too new for most member|");
+	      FINE, "",
+	      "beta failoverd version 1.2 on this member is too new for most members: this membe|");
 }
 END_TEST
 
 START_TEST(clocks_may_differ_a_little)
 {
-	finds(FINE ",\"clock_ahead_us\":900000", FINE ",\"clock_ahead_us\":-2000000", "",
-	      "gamma the time of day is 2.0 s behind that of alph|");
+	finds(
+	    FINE ",\"clock_ahead_us\":900000", FINE ",\"clock_ahead_us\":-2000000", "",
+	    "gamma this member's clock is 2.0 s behind that of alpha: times in their logs do no|");
 	finds("\"ok\":true,\"document\":{\"version\":\"1.0\",\"config\":\"c\",\"voters\":\"v\","
 	      "\"clock_slow_ppm\":6000}",
-	      FINE, "", "beta a time daemon makes the clock run 0.6 % too |");
+	      FINE, "",
+	      "beta a time daemon makes the clock run 0.6 % too slow, and leases tolerate only 1|");
 }
 END_TEST
 
@@ -136,13 +142,13 @@ START_TEST(a_member_that_is_off_a_network_is_named_once)
 	      "\"ok\":true,\"document\":{\"version\":\"1.0\",\"config\":\"c\",\"voters\":\"v\","
 	      "\"hears\":[{\"member\":\"alpha\",\"paths\":[true,true]},"
 	      "{\"member\":\"beta\",\"paths\":[true,false]}]}",
-	      "", "beta no other member is heard there on network 2|");
+	      "", "beta this member receives no heartbeats from any other member on network 2|");
 	finds("\"ok\":true,\"document\":{\"version\":\"1.0\",\"config\":\"c\",\"voters\":\"v\","
 	      "\"hears\":[{\"member\":\"alpha\",\"paths\":[false,false]},"
 	      "{\"member\":\"gamma\",\"paths\":[true,true]}]}",
-	      FINE, "beta alpha is not heard there|",
-	      "beta alpha is not heard there on network 1|"
-	      "beta alpha is not heard there on network 2|");
+	      FINE, "beta this member receives no heartbeats from alpha on any network|",
+	      "beta this member receives no heartbeats from alpha on network 1|"
+	      "beta this member receives no heartbeats from alpha on network 2|");
 }
 END_TEST
 
@@ -152,9 +158,9 @@ START_TEST(a_member_may_answer_anything)
 	    "\"ok\":true,\"document\":{\"hears\":7,\"check\":[],\"voters\":{}}",
 	    "\"ok\":true,\"document\":{\"version\":\"1.0\",\"config\":\"c\",\"voters\":\"v\","
 	    "\"hears\":[1,{\"member\":\"nobody\",\"paths\":[false]}],\"check\":{\"missing\":[5]}}",
-	    "beta the voter set differs from that of alpha: th|",
+	    "beta this member's set of voters differs from that of alpha: the two members do n|",
 	    "beta the configuration differs from that of alpha|"
-	    "beta version ? runs there, and 1.0 on alpha|");
+	    "beta the failoverd versions differ: this member runs ?, but 1.0 runs on alpha|");
 }
 END_TEST
 

@@ -405,7 +405,7 @@ def test_a_move_waits_while_its_target_catches_up(pair):
     assert re.search(f"web: down: beta is {behind}", w1.ask("what-if", "alpha").stdout)
     assert re.search(f"acquire web now: beta is {behind}", refusal(w1, "move", "web"))
     assert re.search(
-        f"web: stays: beta is {behind}\nalpha has the only current copy of web",
+        f"web: stays: beta is {behind}\nalpha has the only current copy of the data of role web",
         refusal(w1, "drain", "alpha"),
     )
     assert re.search(

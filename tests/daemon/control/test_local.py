@@ -434,7 +434,7 @@ def test_a_command_that_nobody_can_answer_times_out(cluster):
     "text, says",
     [
         (b"hello\n", "not a line of JSON"),
-        (b"{}\n", 'there is no \\"verb\\"'),
+        (b"{}\n", 'the key \\"verb\\" is missing'),
         (b'{"verb":"dance"}\n', "unknown verb"),
         (b'{"verb":"move"}\n', 'needs a \\"role\\"'),
         (b'{"verb":"pause"}\n', 'needs a \\"node\\"'),

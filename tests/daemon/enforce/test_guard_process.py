@@ -507,7 +507,7 @@ def test_a_process_of_another_namespace_is_not_taken_for_the_guard(alpha):
     assert "is locked in another PID namespace" in found
     assert re.search(r"^unknown +real-time: the daemon's process is not visible", found, re.M)
     (alpha.path / "run" / "control.sock").unlink()
-    assert "or is starting a worker" in beside_a_stranger("status", "run-dir")
+    assert "or is still starting its worker" in beside_a_stranger("status", "run-dir")
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can make a namespace of processes")

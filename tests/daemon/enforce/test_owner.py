@@ -216,8 +216,8 @@ def test_a_resource_that_runs_as_the_daemon_is_warned_about(alpha):
     config.write_text(config.read_text() + "user = failoverd\n")
     result = check_beside_a_unit(alpha)
     assert (
-        "warning  app: the resource runs as the daemon's user, who can read the secret key: set "
-        "another `user`"
+        "warning  app: the resource runs as the daemon's user, who can read the secret "
+        "key: set `user` to another user"
     ) in result.stdout, result.stdout
 
 

@@ -40,7 +40,7 @@ FAULTS = {
     "freeze": "was frozen",
     "watchdog": "was reset by its watchdog",
     "fencing": "was fenced",
-    "timing-too-short": "the timing is too short",
+    "timing-too-short": "the lease is too short",
 }
 
 
@@ -185,7 +185,7 @@ def test_a_role_is_unknown_if_neither_journal_nor_daemon_has_it(cluster, tmp_pat
 def test_a_member_that_was_shut_down_is_not_blamed_on_the_network(cluster):
     cluster.start().owned("alpha").all_ready()
     cluster.beta.end()
-    reason = "no journal from beta: the member was shut down"
+    reason = "cannot get the journal from beta: the member was shut down"
     until(lambda: reason in cluster.alpha.ask("history", "--all").stderr, "the reason is given")
 
 
@@ -211,7 +211,7 @@ def test_damaged_lines_are_skipped_and_counted(tmp_path):
     lines[3] = lines[3].replace("a", "b")
     (tmp_path / "journal.jsonl").write_text("\n".join(lines) + "\n")
     result = failoverd("history", "--state-dir", tmp_path)
-    assert result.code == DONE and "history: 1 damaged line skipped" in result.err
+    assert result.code == DONE and "history: 1 damaged line of the journal skipped" in result.err
     assert len(result.out.splitlines()) == len(lines)  # without that line, with the zone
 
 

@@ -39,8 +39,8 @@ static const struct story {
                   "5001 alpha releasing 1 reason=stop", "5004 alpha released 1",
                   "9000 alpha wanted 1 reason=started asked_on=w1"},
 	.question = {.is_majority = true},
-	.cause = "web is down: it was stopped by an operator, on w1; it was started again, but has "
-		 "not come up",
+	.cause = "web is down: it was stopped by an operator, on w1; an operator started the role "
+                 "again, but it has not come up",
     },
     {
 	/* The obstacle has ended, and that of beta has not. */
@@ -49,7 +49,7 @@ static const struct story {
                   "9000 alpha unowned 1 reason=maintenance :web: no owner: in maintenance",
                   "9900 alpha maintenance-over 0"},
 	.question = {.is_majority = true},
-	.cause = "web is down: it failed on alpha; beta cannot acquire it: it is paused",
+	.cause = "web is down: it failed on alpha; beta cannot acquire the role: it is paused",
     },
     {
 	/* Another daemon reported the obstacle. */
@@ -65,7 +65,7 @@ static const struct story {
                   "50 alpha unable 1 :web: not possible here: resource ip: eth0 has no carrier",
                   "90 alpha fit 1", "5000 alpha releasing 1 reason=unfit",
                   "5002 alpha interrupted 1 reason=release", "5060 alpha owner-seen 2 peer=beta"},
-	.cause = "web went from alpha to beta: alpha cannot run it",
+	.cause = "web went from alpha to beta: alpha cannot run the role",
     },
     {
 	/* The drain was over when the node gave the role up. */
@@ -118,15 +118,15 @@ static const struct story {
     },
     {
 	.lines = {UP_ON_ALPHA, "5000 alpha stalled 1", "5100 alpha owner-seen 2 peer=beta"},
-	.cause = "web went from alpha to beta: its resources on alpha stopped responding",
+	.cause = "web went from alpha to beta: the role's resources on alpha stopped responding",
     },
     {
 	.lines = {UP_ON_ALPHA,
                   "50 alpha unable 1 :web: not possible here: resource ip: eth0 has no carrier",
                   "51 alpha releasing 1 reason=unfit", "52 alpha interrupted 1 reason=release",
                   "60 alpha owner-seen 2 peer=beta"},
-	.cause =
-	    "web went from alpha to beta: alpha cannot run it: resource ip: eth0 has no carrier",
+	.cause = "web went from alpha to beta: alpha cannot run the role: resource ip: eth0 has no "
+                 "carrier",
     },
     {
 	.lines = {UP_ON_ALPHA,
@@ -171,12 +171,12 @@ static const struct story {
                   "9000 alpha unowned 1 reason=no-quorum :web: no owner: no quorum"},
 	.cause =
 	    "web has no owner that alpha knows of: beta fell silent, and has not been heard since: "
-	    "it is powered off, hung or cut off; alpha cannot acquire it: no quorum",
+	    "it is powered off, hung or cut off; alpha cannot acquire the role: no quorum",
     },
     {
 	.lines = {SEEN_ON_BETA, "5001 alpha quorum-lost 0", "9000 alpha unowned 1 reason=no-quorum",
                   "9900 alpha quorum-back 0"},
-	.cause = "web started on beta: the journals show no earlier owner",
+	.cause = "web started on beta: the journals show no earlier owner of the role",
     },
     {
 	.lines = {SEEN_ON_BETA, "5000 alpha quorum-lost 0", "9000 alpha unowned 1 reason=no-quorum",
@@ -195,7 +195,8 @@ static const struct story {
     {
 	.lines = {SEEN_ON_BETA, "5000 alpha member-one-way 0 peer=beta", "5300 alpha acquired 2",
                   "5309 alpha up 2"},
-	.cause = "web went from beta to alpha: beta was heard, but did not hear the others",
+	.cause = "web went from beta to alpha: beta could send heartbeats, but received none from "
+                 "the other members",
     },
     {
 	.lines = {UP_ON_ALPHA, "5070 alpha resource-failed 1" EXITED,

@@ -351,7 +351,7 @@ def test_queries_are_signed_like_the_update(server, tmp_path, arrange):
     assert done.stdout == "", "nothing had to be put right"
     assert server.leads_to() == [("A", "10.0.0.100")]
     result = check(tmp_path, server, f"tsig_key = {server.key}\n")
-    assert f"name server: {NAME} points to A 10.0.0.100" in result.out, result.text
+    assert f"name server: DNS record {NAME} points to A 10.0.0.100" in result.out, result.text
 
 
 def test_a_file_that_is_no_key_is_told(server):
@@ -538,7 +538,7 @@ def test_check_asks_the_server(tmp_path, server):
     server.start()
     result = check(tmp_path, server, f"tsig_key = {server.key}\n")
     assert result.code == DONE, result.text
-    assert f"name server: {NAME} points to CNAME old.example.org" in result.out
+    assert f"name server: DNS record {NAME} points to CNAME old.example.org" in result.out
     assert f"name tsig_key: {server.key}" in result.out
 
 
@@ -546,7 +546,10 @@ def test_check_tells_what_is_missing(tmp_path, server):
     result = check(tmp_path, server, "tsig_key = /nowhere/key\n")
     assert result.code == REFUSED
     assert "MISSING  name tsig_key: /nowhere/key: No such file" in result.out, result.text
-    assert "the name server was not asked: tsig_key /nowhere/key" in result.out
+    assert (
+        "the name server was not queried, because the key cannot be read: tsig_key "
+        "/nowhere/key" in result.out
+    )
 
 
 def test_check_covers_each_server(tmp_path, server, other, silent):
@@ -560,7 +563,7 @@ def test_check_covers_each_server(tmp_path, server, other, silent):
     assert result.code == DONE, result.text
     assert f"name server: name server {silent} does not answer" in result.out
     for address in other.address, server.address:
-        assert f"points to CNAME old.example.org at {address}" in result.out
+        assert f"points to CNAME old.example.org at name server {address}" in result.out
     assert f"cannot update {NAME} at {other.address}: REFUSED" in result.out, result.text
     assert f"{server.address} accepts a trial update" in result.out
 

@@ -132,7 +132,10 @@ def test_a_node_without_quorum_does_not_say_that_a_role_runs_nowhere(cluster):
     until(lambda: role(cluster.beta)["owner_unknown"], "beta has no quorum")
     result = cluster.beta.ask("maintenance", "web")
     assert result.returncode == REFUSED and "owner is unknown: no quorum here" in result.stderr
-    assert cluster.beta.ask("clear", "web").stdout == "web has no failures on any reachable node\n"
+    assert (
+        cluster.beta.ask("clear", "web").stdout
+        == "web has no failures on any reachable node; nothing to clear\n"
+    )
 
 
 def test_an_owner_whose_resource_is_down_is_not_ready(cluster):

@@ -451,9 +451,9 @@ def test_a_missing_driver_is_reported_by_check_and_by_the_status(pair):
     def check():
         return pair.alpha.command("check", *pair.alpha.options()).stdout
 
-    assert "the copy is empty" in check()
+    assert "the replicated data on this node is in state empty" in check()
     pair.fault(pair.alpha, "status", "echo state=fine; exit")
-    assert "the driver printed a wrong 'state'" in check()
+    assert "the replication driver printed a wrong 'state'" in check()
     (pair.root / "driver").unlink()
     assert any("MISSING" in line and "db driver" in line for line in check().splitlines())
     pair.cluster.start()

@@ -262,9 +262,18 @@ def test_am_i_says_no_during_a_restart_in_place(cluster):
             (cluster.path / "app.start.waits").touch()
             cluster.w1.ask("restart", "app", "--timeout", "1s")
             result = cluster.alpha.ask("am-i", "web")
-            assert (result.returncode, result.stdout) == (REFUSED, "no: app is not up here\n")
+            assert (result.returncode, result.stdout) == (
+                REFUSED,
+                "no: this node owns the role, but app is not up here\n",
+            )
             (cluster.path / "app.start.waits").unlink()
-            until(lambda: lines.read_text() == "yes\nno: app is not up here\nyes\n", "it saw both")
+            until(
+                lambda: (
+                    lines.read_text()
+                    == "yes\nno: this node owns the role, but app is not up here\nyes\n"
+                ),
+                "it saw both",
+            )
         finally:
             watching.kill()
             (cluster.path / "app.start.waits").unlink(missing_ok=True)

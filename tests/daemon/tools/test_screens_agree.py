@@ -58,7 +58,10 @@ def all_measure(webs, series, value):
 def is_down_everywhere(cluster, webs, resource):
     all_exit(cluster, UNHEALTHY, r"web alpha down ")
     result = cluster.alpha.ask("am-i", "web")
-    assert (result.returncode, result.stdout) == (REFUSED, f"no: {resource} is not up here\n")
+    assert (result.returncode, result.stdout) == (
+        REFUSED,
+        f"no: this node owns the role, but {resource} is not up here\n",
+    )
     all_measure(webs, 'failoverd_role_up{role="web"}', "0")
     assert webs["alpha"].get("/role/web") == (503, f"{resource} is not up on alpha\n")
 

@@ -153,7 +153,7 @@ def test_a_static_record_is_compared_with_the_address(domain):
     for name, says in (
         ("right", f"ok: .* {VIP}"),
         ("stale", "warning: .*10.77.0.9, which is not an address"),
-        ("alias", "warning: .*is an alias"),
+        ("alias", "warning: .*is a DNS alias"),
         ("none", "warning: .*not resolve"),
     ):
         rows = domain.check("alpha", Role("it", f"{VIP}/24", spn=f"HTTP/{name}.example.org:81"))

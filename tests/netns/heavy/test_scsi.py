@@ -144,4 +144,4 @@ def test_a_hung_owner_cannot_write_after_the_takeover_and_gets_its_key_back(mach
     session = 1 if new == "alpha" else 2
     must(f"soon sg_persist -n -o --release -T 5 -K {key} $(disk {session})")
     code, text = machine.run(FUNCTIONS + f"on {old} check")
-    assert code != 0 and "/run/disk is not reserved" in text, text
+    assert code != 0 and "/run/disk has no SCSI reservation" in text, text
