@@ -19,10 +19,10 @@
 #include "proto/wire/heartbeat.h"
 
 static const struct cli_option cluster_option = {.name = "--cluster",
-                                                 .help = "apply to the whole cluster"};
+                                                 .help = "suspend failover for the whole cluster"};
 static const struct cli_option for_option = {.name = "--for",
                                              .value = "TIME",
-                                             .help = "for how long",
+                                             .help = "how long the maintenance lasts",
                                              .fallback = "30m",
                                              .check = option_check_limit};
 static const struct cli_option end_option = {.name = "--end", .help = "end the maintenance now"};
@@ -77,10 +77,14 @@ static enum exit_code wait_for_others(const struct options *options, bool disarm
 	       wait_again(end, ASK_AGAIN_MS))
 		cJSON_Delete(status);
 	if (list_members(status, is_late, disarmed, names, sizeof names) > 0)
-		result = command_fail(
-		    options, "not confirmed by %s: is an older version running there?", names);
+		result = command_fail(options,
+		                      "the maintenance change was not confirmed by %s: is an older "
+		                      "version of failoverd running there?",
+		                      names);
 	else if (list_members(status, learns_later, disarmed, names, sizeof names) > 0)
-		(void)printf("not reachable now, will learn of it later: %s\n", names);
+		(void)printf(
+		    "members that are not reachable now, and will learn of the change later: %s\n",
+		    names);
 	cJSON_Delete(status);
 	return result;
 }
@@ -140,7 +144,7 @@ static enum exit_code run_maintenance(const struct options *options)
 		return command_misused(options, "--end cannot be combined with --for");
 	if (reason != NULL && strlen(reason) > most)
 		return command_fail(options,
-		                    "the reason has %zu bytes, and at most %zu are allowed; "
+		                    "the --reason text has %zu bytes, and at most %zu are allowed; "
 		                    "non-ASCII characters take two or more",
 		                    strlen(reason), most);
 	const enum exit_code result =
@@ -159,8 +163,9 @@ const struct subcommand command_maintenance = {
                 CLIENT_OPTIONS},
     .run = run_maintenance,
     .summary = "suspend failover of a role, a resource or the whole cluster",
-    .details = "Run it on any member. Failures of a role or a resource are ignored until "
-	       "the end, and dealt with then.\nUse --cluster, for instance, "
-	       "before work on the network. Roles stay with their owners, "
-	       "or return to them. At the end, roles without an owner are acquired at once.",
+    .details =
+	"Run it on any member. Failures of a role or a resource are ignored until the maintenance "
+	"ends, and dealt with then.\n"
+	"Use --cluster, for instance, before work on the network. Roles stay with their owners, or "
+	"return to them. At the end, roles without an owner are acquired at once.",
 };

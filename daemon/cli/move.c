@@ -20,11 +20,11 @@
 #include "daemon/io/wait.h"
 #include "proto/base/limits.h"
 
-static const struct cli_option home_option = {.name = "--home",
-                                              .help = "move to the node that the role lists first"};
+static const struct cli_option home_option = {
+    .name = "--home", .help = "move the role to the first node in its list of nodes"};
 static const struct cli_option loss_option = {
     .name = "--accept-data-loss",
-    .help = "use the copy on NODE, although another may have newer data"};
+    .help = "use the data on NODE, although another node may have newer data"};
 
 struct where {
 	char owner[NAME_BYTES];     /* the role's owner, or "" */
@@ -125,7 +125,8 @@ static enum verdict_of_move compare(struct move *move)
 	}
 	if (move->now.owner[0] == '\0' && move->taken &&
 	    (move->is_step || procedure_is_disarmed(move->options))) {
-		command_complain(move->options, "move", "%s did not start on %s: see the log there",
+		command_complain(move->options, "move",
+		                 "role %s did not start on %s: see the log of that node",
 		                 move->role, move->target);
 		return MOVE_FAILED;
 	}
@@ -134,9 +135,10 @@ static enum verdict_of_move compare(struct move *move)
 	/* The move has failed if another node owns the role under a new epoch. Under the old epoch,
 	 * the earlier owner may merely still be listed. */
 	if (is_newer && !on_target) {
-		command_complain(move->options, "move",
-		                 "%s did not start on %s; %s owns it now: see the log of %s",
-		                 move->role, move->target, move->now.owner, move->target);
+		command_complain(
+		    move->options, "move",
+		    "role %s did not start on %s; node %s owns it now: see the log of %s",
+		    move->role, move->target, move->now.owner, move->target);
 		return MOVE_FAILED;
 	}
 	if (elsewhere && on_target && !move->taken) {
@@ -190,7 +192,8 @@ static enum verdict_of_move hear(struct move *move, const cJSON *answer)
 
 static void print_expired(const struct move *move)
 {
-	command_complain(move->options, "move", "timed out: %s is %s%s%s", move->role,
+	command_complain(move->options, "move", "timed out waiting for the move: %s is %s%s%s",
+	                 move->role,
 	                 move->now.owner[0] == '\0' ? "without an owner" : move->now.phase,
 	                 move->now.owner[0] == '\0' ? "" : " on ", move->now.owner);
 }
@@ -211,7 +214,7 @@ static bool is_under_way(const struct move *move)
 		if (!json_is(node, "may_still_run"))
 			continue;
 		command_complain(move->options, "move",
-		                 "%s may still run on %s: see `failoverd status`", move->role,
+		                 "role %s may still run on %s: see `failoverd status`", move->role,
 		                 json_string(node, "member", "?"));
 		is = false;
 	}
@@ -281,7 +284,8 @@ static enum code next_answer(struct client *client, struct move *move, cJSON **a
 		if (code != CODE_TIMEOUT || uv_hrtime() >= move->ends)
 			return code;
 		if (has_lost_target(move))
-			return error_set(error, CODE_DENIED, "the target is unreachable");
+			return error_set(error, CODE_DENIED,
+			                 "the target node of the move is unreachable");
 	}
 }
 
@@ -372,8 +376,8 @@ static void name_slow_disks(const struct options *options)
 
 		if (ms >= SLOW_MS)
 			command_complain(options, "move",
-			                 "the disk of %s is slow: a write of its state has "
-			                 "taken %.1f s",
+			                 "the disk of %s is slow, which can delay the move: a "
+			                 "write of its state file has taken %.1f s",
 			                 json_string(member, "name", "?"), ms / 1000);
 	}
 	cJSON_Delete(found);
@@ -438,7 +442,10 @@ enum exit_code move_back(const struct options *options, const char *role, const 
 	const bool is_there = procedure_print(&procedure, NULL) == 0;
 
 	if (result == EXIT_DONE && procedure_judge(&procedure) != PROCEDURE_HARMLESS) {
-		command_complain(options, "move", "%s is not moved back to %s:", role, node);
+		command_complain(
+		    options, "move",
+		    "role %s is not moved back to %s, since that move would fail or stop a role:",
+		    role, node);
 		(void)procedure_print(&procedure, stderr);
 		result = EXIT_REFUSED;
 	}
@@ -458,7 +465,7 @@ static void report_plan(const struct options *options, cJSON *report,
 	report_move(report, procedure, is_possible ? json_string(role, "next", "") : "", false);
 	json_bool(report, "would_change", is_possible && procedure_moves(role));
 	if (!is_possible)
-		command_complain(options, "move", "%s cannot move: %s", procedure->role,
+		command_complain(options, "move", "role %s cannot move: %s", procedure->role,
 		                 role == NULL
 		                     ? "it is stopped"
 		                     : json_string(role, "reason", "see `failoverd status`"));

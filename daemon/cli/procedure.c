@@ -104,8 +104,8 @@ bool procedure_can_pause(const struct options *options, const char *caller, cons
 	cJSON_Delete(status);
 	if (cannot)
 		(void)fprintf(stderr,
-		              "failoverd: %s: %s cannot write its state, so it cannot be paused; "
-		              "repair its disk, or use `failoverd move`\n",
+		              "failoverd: %s: node %s cannot write its state file, so it cannot be "
+		              "paused; repair its disk, or use `failoverd move`\n",
 		              caller, node);
 	return is_known && !cannot;
 }
@@ -181,7 +181,7 @@ static void print_role(const struct procedure *procedure, const cJSON *role, FIL
 	else
 		(void)fprintf(out, "%s: %s: %s acquire it; see `failoverd status %s`\n", name,
 		              words[verdict],
-		              has_target ? "the target cannot" : "no other node can", name);
+		              has_target ? "the target node cannot" : "no other node can", name);
 	(void)fflush(out);
 }
 
@@ -227,8 +227,9 @@ bool procedure_are_all_up(const cJSON *status, const char *except, bool says_why
 		if (turns_is_up(member) || strcmp(name, except) == 0)
 			continue;
 		if (says_why)
-			(void)fprintf(stderr, "failoverd: roll: %s is %s\n", name,
-			              json_string(member, "state", "?"));
+			(void)fprintf(stderr,
+			              "failoverd: roll: all members must be up, but %s is %s\n",
+			              name, json_string(member, "state", "?"));
 		return false;
 	}
 	return true;
@@ -329,7 +330,7 @@ enum exit_code procedure_await(const struct options *options, const char *role, 
 			return result;
 		if (!has_failed && wait_again(instant_later(end, busy_until), POLL_EVERY_MS))
 			continue;
-		command_complain(options, "move", "%s %s %s; see `failoverd status %s`", role,
+		command_complain(options, "move", "role %s %s %s; see `failoverd status %s`", role,
 		                 has_failed ? "has failed on" : "is not up on",
 		                 to != NULL ? to : "any node", role);
 		return EXIT_REFUSED;
@@ -354,7 +355,8 @@ enum exit_code procedure_await_release(const struct options *options, const char
 		if (result != EXIT_DONE || is_down)
 			return result;
 	} while (wait_again(instant_later(end, busy_until), POLL_EVERY_MS));
-	command_complain(options, "move", "%s has not stopped on %s; see `failoverd status %s`",
-	                 role, node, role);
+	command_complain(options, "move",
+	                 "role %s has not stopped on %s in time; see `failoverd status %s`", role,
+	                 node, role);
 	return EXIT_REFUSED;
 }

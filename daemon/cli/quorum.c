@@ -168,7 +168,7 @@ static void print_pairs(struct survey *survey, const cJSON *members)
 	(void)snprintf(text, sizeof text, "any two failures at once: %s%.900s",
 	               outages == 0       ? "no outage"
 	               : outages == pairs ? "an outage"
-	                                  : "an outage only if they are ",
+	                                  : "an outage only if the two members are ",
 	               outages < pairs ? fatal : "");
 	(void)printf("\n");
 	paint_sentence(&survey->paint, PAINT_PLAIN, '-', text);
@@ -192,7 +192,8 @@ static void print_generation(const cJSON *status)
 		(void)printf("\n");
 	}
 	if (json_string(generation, "forced_on", NULL) != NULL)
-		(void)printf("last forced on %s by %s\n", json_string(generation, "forced_on", ""),
+		(void)printf("quorum was last forced on node %s by %s\n",
+		             json_string(generation, "forced_on", ""),
 		             json_string(generation, "forced_note", "?"));
 	if (json_string(generation, "text", NULL) != NULL)
 		(void)printf("%s\n", json_string(generation, "text", ""));
@@ -205,9 +206,9 @@ static void print_drop_voter_after(const cJSON *generation)
 	if (json_double(generation, "drop_voter_after_ms") == 0)
 		return;
 	view_ms(json_get(generation, "drop_voter_after_ms"), after);
-	(void)printf(
-	    "drop_voter_after: a voter that is silent for %s loses its vote, down to %.0f voters\n",
-	    after, json_double(generation, "min_voters"));
+	(void)printf("drop_voter_after: a voter that is silent for %s loses its vote, as long as "
+	             "at least %.0f voters remain\n",
+	             after, json_double(generation, "min_voters"));
 }
 
 static void print_votes(const cJSON *status)
@@ -226,7 +227,8 @@ static void print_votes(const cJSON *status)
 	else if (heard == needed)
 		(void)printf("the loss of one more voter loses quorum\n");
 	else
-		(void)printf("quorum survives the loss of any %.0f\n", heard - needed);
+		(void)printf("quorum survives the loss of any %.0f of these voters\n",
+		             heard - needed);
 	print_generation(status);
 	print_drop_voter_after(json_get(status, "generation"));
 	(void)printf("\n");
@@ -398,8 +400,8 @@ const struct subcommand command_quorum = {
     .options = {&option_json, CLIENT_OPTIONS},
     .run = run_quorum,
     .summary = "show the votes, and which failures the cluster would survive",
-    .details = "Exit code 0: any one member may fail; 6: not every one may, but there is a quorum; "
-	       "3: there is none.",
+    .details = "Exit code 0: the cluster survives the failure of any one member; 6: there is a "
+	       "quorum, but some member's failure would cause an outage; 3: there is no quorum.",
 };
 
 const struct subcommand command_what_if = {

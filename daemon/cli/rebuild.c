@@ -32,15 +32,19 @@ static enum exit_code confirm(const struct options *options, const cJSON *role, 
 		return EXIT_DONE;
 	if (others < json_double(replication, "min_copies") && !json_is(replication, "async") &&
 	    !options->force)
-		return command_fail(options,
-		                    "writes to %s would wait for the whole rebuild: lower "
-		                    "min_copies first, or add --force",
-		                    name);
+		return command_fail(
+		    options,
+		    "writes to role %s would wait for the whole rebuild, since too few copies of "
+		    "its data would remain: lower min_copies first, or add --force",
+		    name);
 	if (others == 1)
-		(void)printf("no node can take %s over until the rebuild has ended\n", name);
+		(void)printf(
+		    "warning: no other node can take role %s over until the rebuild has ended\n",
+		    name);
 	(void)fflush(stdout);
-	return options->force || prompt_confirm("Replace a copy that is current?") ? EXIT_DONE
-	                                                                           : EXIT_REFUSED;
+	return options->force || prompt_confirm("This replica is up to date. Replace it anyway?")
+	           ? EXIT_DONE
+	           : EXIT_REFUSED;
 }
 
 static enum exit_code run_rebuild(const struct options *options)

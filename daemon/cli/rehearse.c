@@ -167,9 +167,11 @@ static enum code port_watch_longest(struct port_watch *watch, struct span *longe
 	longest->ns = (int64_t)watch->longest;
 	watch->longest = 0;
 	uv_mutex_unlock(&watch->lock);
-	return answered ? CODE_OK
-	                : error_set(error, CODE_TIMEOUT, "no connection succeeds within %d s",
-	                            PATIENCE_MS / 1000);
+	return answered
+	           ? CODE_OK
+	           : error_set(error, CODE_TIMEOUT,
+	                       "no TCP connection to the --connect address succeeded within %d s",
+	                       PATIENCE_MS / 1000);
 }
 
 static void port_watch_close(struct port_watch *watch)
@@ -196,7 +198,9 @@ static enum code port_watch_open(struct port_watch **watch, const char *text, st
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	code = read_address(text, &made->address, error);
 	if (code == CODE_OK && uv_loop_init(&made->loop) != 0)
-		code = error_set(error, CODE_SYSTEM, "cannot create an event loop");
+		code = error_set(error, CODE_SYSTEM,
+		                 "cannot create an event loop: this host may be out of memory or "
+		                 "file descriptors");
 	if (code != CODE_OK) {
 		free(made);
 		return code;
@@ -246,13 +250,14 @@ static enum exit_code find_nodes(struct rehearsal *rehearsal)
 	const char *owner = json_string(role, "owner", NULL);
 
 	if (result == EXIT_DONE && role == NULL) {
-		refuse(rehearsal->role, "unknown role", "; `failoverd status` lists them");
+		refuse(rehearsal->role, "unknown role", "; `failoverd status` lists the roles");
 		result = EXIT_REFUSED;
 	} else if (result == EXIT_DONE && !json_is(json_get(rehearsal->status, "quorum"), "seen")) {
-		refuse(rehearsal->role, "this member has no quorum", "; see `failoverd status`");
+		refuse(rehearsal->role, "this member has no quorum, so the role cannot be moved",
+		       "; see `failoverd status`");
 		result = EXIT_REFUSED;
 	} else if (result == EXIT_DONE && (owner == NULL || !json_equals(role, "phase", "up"))) {
-		refuse(rehearsal->role, "the role is not up", "");
+		refuse(rehearsal->role, "the role is not up, so its moves cannot be rehearsed", "");
 		result = EXIT_REFUSED;
 	}
 	(void)snprintf(rehearsal->home, NAME_BYTES, "%s", owner == NULL ? "" : owner);
@@ -265,7 +270,7 @@ static enum exit_code find_nodes(struct rehearsal *rehearsal)
 			               name);
 	}
 	if (result == EXIT_DONE && rehearsal->count == 0) {
-		refuse(rehearsal->role, "the role has no other node", "");
+		refuse(rehearsal->role, "the role has no other node to move to", "");
 		result = EXIT_REFUSED;
 	}
 	return result;
@@ -276,7 +281,8 @@ static void refuse_step(const struct rehearsal *rehearsal, const struct procedur
 	const cJSON *role = json_named(json_get(rehearsal->status, "roles"), rehearsal->role),
 		    *node;
 
-	refuse(rehearsal->role, "refused because of its move to ", procedure->last);
+	refuse(rehearsal->role, "the rehearsal is refused because of the role's move to ",
+	       procedure->last);
 	(void)procedure_print(procedure, stderr);
 	cJSON_ArrayForEach(node, json_get(role, "nodes"))
 	{
@@ -362,7 +368,8 @@ static enum exit_code go(struct rehearsal *rehearsal, const char *to)
 	if (result != EXIT_DONE)
 		return result;
 	if (outage.ns == 0) {
-		refuse(rehearsal->role, "another operator moved it to ", to);
+		refuse(rehearsal->role,
+		       "the rehearsal stops, because another operator moved the role to ", to);
 		rehearsal->is_disturbed = true;
 		return EXIT_REFUSED;
 	}
@@ -449,7 +456,7 @@ static enum exit_code run_rehearse(const struct options *options)
 	if (result == EXIT_DONE)
 		result = keep(&rehearsal);
 	if (result == EXIT_DONE)
-		(void)printf("%s runs on all of its nodes; longest outage %.1f ms\n",
+		(void)printf("role %s runs on all of its nodes; longest outage %.1f ms\n",
 		             rehearsal.role, (double)rehearsal.longest.ns / 1e6);
 	return result;
 }

@@ -56,10 +56,10 @@ static enum exit_code run_restart(const struct options *options)
 	own.timeout = option_span(options, &timeout_option);
 	own.has_timeout = option_is_set(options, &timeout_option);
 	if (option_is_set(options, &all_copies_option) && option_is_set(options, &copy_option))
-		return command_misused(options, "give either --copy or --all-copies");
+		return command_misused(options, "use either --copy or --all-copies, not both");
 	if (options->dry_run && (names_copies(options) || option_is_set(options, &reload_option)))
-		return command_misused(options,
-		                       "--dry-run takes none of --reload, --copy and --all-copies");
+		return command_misused(
+		    options, "--dry-run cannot be combined with --reload, --copy or --all-copies");
 	if (names_copies(options) || option_is_set(options, &reload_option))
 		result = client_status(&own, &status);
 	if (result == EXIT_DONE)
@@ -78,6 +78,7 @@ const struct subcommand command_restart = {
                 &timeout_option},
     .run = run_restart,
     .summary = "restart a role or a resource on the node where it runs",
-    .details = "Dependent resources stop before it and start after it. Succeeds when all are up "
-	       "again. For a replicated resource, --reload acts on all copies.",
+    .details =
+	"Resources that depend on the restarted resource stop before it and start after it. "
+	"Succeeds when all are up again. For a replicated resource, --reload acts on all copies.",
 };

@@ -58,7 +58,8 @@ static enum exit_code check_settings(const struct options *options, const cJSON 
 
 	if (json_equals(answer, "verdict", "failed")) {
 		(void)copies_print_answer(options, answer, name_of(role), node);
-		result = command_fail(options, "nothing was restarted");
+		result = command_fail(options, "nothing was restarted, because that copy of the "
+		                               "data failed to reload its settings");
 	}
 	cJSON_Delete(answer);
 	return result;
@@ -129,7 +130,9 @@ static enum exit_code check_all(const struct options *options, const cJSON *role
 	cJSON_ArrayForEach(copy, copies_of(role))
 	{
 		if (!copy_is_well(copy))
-			return command_fail(options, "nothing was restarted: the copy on %s is %s",
+			return command_fail(options,
+			                    "nothing was restarted, because all copies of the data "
+			                    "must be healthy: the copy on %s is %s",
 			                    node_of(copy), json_string(copy, "text", "?"));
 	}
 	cJSON_ArrayForEach(copy, copies_of(role))

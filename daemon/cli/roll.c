@@ -124,15 +124,15 @@ static const char *why_not(const struct roll_progress *progress, const cJSON *js
 	if (!is_whole)
 		return "the progress file is damaged, or from another version";
 	if (!json_equals(json, "plan", progress->plan))
-		return "the earlier roll had a different command or different members";
+		return "the interrupted roll had a different command or different members";
 	/* A negative age is accepted: a host without a real-time clock boots in the past. */
-	return age_s < FRESH_S ? NULL : "the earlier roll is more than 24 hours old";
+	return age_s < FRESH_S ? NULL : "the interrupted roll is more than 24 hours old";
 }
 
 static void forget(struct roll_progress *progress, const char *why)
 {
 	(void)fprintf(stderr,
-	              "failoverd: roll: starting over instead of continuing the roll in %s: %s\n",
+	              "failoverd: roll: starting over, not continuing the roll saved in %s: %s\n",
 	              progress->path, why);
 	if (progress->turn[0] != '\0')
 		(void)fprintf(stderr, "failoverd: roll: the earlier roll may have left %s paused\n",
@@ -354,13 +354,13 @@ static bool roll_is_alone(const struct options *options, const char *absent, boo
 		if (finding == ALONE)
 			return true;
 	} while ((finding != RIVAL_BEFORE_US || has_begun) && wait_again(end, RIVAL_POLL_MS));
-	(void)fprintf(
-	    stderr,
-	    finding == UNKNOWN
-		? "failoverd: roll: %s does not answer, and another roll may be running there\n"
-		: "failoverd: roll: another roll is running on %s; try again when it "
-		  "has finished\n",
-	    search.name);
+	(void)fprintf(stderr,
+	              finding == UNKNOWN
+	                  ? "failoverd: roll: refused: %s does not answer, and another roll may be "
+	                    "running there\n"
+	                  : "failoverd: roll: another roll is running on %s; try again when it "
+	                    "has finished\n",
+	              search.name);
 	return false;
 }
 
@@ -401,7 +401,7 @@ static enum exit_code fail(const struct error *error)
 	(void)fprintf(stderr, "failoverd: roll: %s\n", error->text);
 	if (error->code != CODE_EXISTS)
 		(void)fprintf(stderr,
-		              "failoverd: roll: cannot record its progress: %s, with the "
+		              "failoverd: roll: cannot write the progress file: %s, with the "
 		              "--state-dir of the daemon\n",
 		              platform_elevation_advice());
 	return EXIT_REFUSED;
@@ -460,9 +460,9 @@ static bool run(const struct options *options, const char *member)
 	const int code = transport_run(&transport, member, NULL, NULL, (struct span){0});
 
 	if (code > 0)
-		(void)fprintf(stderr,
-		              "failoverd: roll: the command for %s ended with exit code %d\n",
-		              member, code);
+		(void)fprintf(
+		    stderr, "failoverd: roll: the command for member %s ended with exit code %d\n",
+		    member, code);
 	return code == 0;
 }
 
@@ -535,7 +535,7 @@ static bool wait_until_ready(const struct options *options, const char *member)
 		if (lack[0] == '\0')
 			return true;
 	} while (wait_again(end, ASK_AGAIN_MS));
-	(void)fprintf(stderr, "failoverd: roll: %s is not ready: %s\n", member, lack);
+	(void)fprintf(stderr, "failoverd: roll: %s fails its host check: %s\n", member, lack);
 	return false;
 }
 
@@ -549,7 +549,8 @@ static bool has_run(const struct roll *roll, const struct member_turn *turn)
 		return false;
 	if (!turn->is_self || progress->step != ROLL_COMMAND || !progress->has_rebooted)
 		return progress->step == ROLL_SETTLE;
-	(void)puts("this host was rebooted while the command ran: it counts as done");
+	(void)puts(
+	    "this host was rebooted while the roll's command ran: the command counts as done");
 	return true;
 }
 
@@ -603,7 +604,7 @@ static bool is_harmless(struct procedure *procedure, const struct options *optio
 		return false;
 	if (procedure_judge(procedure) <= PROCEDURE_GIVES_WAY)
 		return true;
-	(void)fprintf(stderr, "failoverd: roll: refused, since %s %s:\n", procedure->last,
+	(void)fprintf(stderr, "failoverd: roll: refused, since member %s %s:\n", procedure->last,
 	              loses_last ? "must not go down" : "could not be drained");
 	(void)procedure_print(procedure, stderr);
 	return false;
@@ -686,8 +687,8 @@ static enum exit_code take_turn(struct roll *roll, const struct member_turn *tur
 		if (turn->is_node && strcmp(roll->progress.turn, turn->name) == 0)
 			(void)fprintf(
 			    stderr,
-			    "failoverd: roll: %s stays paused; `failoverd resume %s` when it "
-			    "is healthy, or run the same command to continue\n",
+			    "failoverd: roll: node %s stays paused; run `failoverd resume %s` when "
+			    "it is healthy, or run the same command to continue\n",
 			    turn->name, turn->name);
 		return EXIT_REFUSED;
 	}

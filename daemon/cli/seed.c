@@ -17,7 +17,7 @@ enum { POLL_EVERY_MS = 100, PATIENCE_MS = 3000 };
 
 static const struct cli_option loss_option = {
     .name = "--accept-data-loss",
-    .help = "use the copy on NODE, although another may have newer data"};
+    .help = "use the data on NODE, although another node may have newer data"};
 
 /* Checks that there is a quorum and that the target is reachable, since only the target can answer.
  * Unknown names are left for the daemon to refuse. */
@@ -27,9 +27,10 @@ static enum exit_code check_target(const struct options *options, const cJSON *s
 	const cJSON *member = json_named(json_get(status, "members"), node);
 
 	if (!json_is(json_get(status, "quorum"), "seen"))
-		return command_fail(options, "no quorum here; see `failoverd status`");
+		return command_fail(options, "refused: there is no quorum here, so nothing was "
+		                             "changed; see `failoverd status`");
 	if (json_equals(member, "kind", "node") && !turns_is_up(member))
-		return command_fail(options, "%s is unreachable; nothing was changed", node);
+		return command_fail(options, "node %s is unreachable; nothing was changed", node);
 	return EXIT_DONE;
 }
 
@@ -42,14 +43,21 @@ static void print_loss(const cJSON *copy, const char *node)
 
 	(void)printf("%s is %s", name, json_string(copy, "text", "?"));
 	if (cJSON_IsNumber(json_get(copy, "position")))
-		(void)printf("; last known position %.0f", json_double(copy, "position"));
+		(void)printf("; last known replication position %.0f",
+		             json_double(copy, "position"));
 	if (is_target && json_equals(copy, "reason", "empty"))
-		(void)printf("\n  ALL DATA IS LOST: the role begins again with none\n");
+		(void)printf("\n"
+		             "  ALL DATA IS LOST: that node has no data, so the role begins again "
+		             "with none\n");
 	else if (is_target)
 		(void)printf(
-		    "\n  the role continues from this copy: writes that it lacks are lost\n");
+		    "\n"
+		    "  the role continues from that node's data: writes that it lacks are lost\n");
 	else
-		(void)printf("\n  it gets a copy from %s; what it has is kept aside\n", node);
+		(void)printf(
+		    "\n"
+		    "  that node gets a copy of the data on %s; its own data is kept aside\n",
+		    node);
 }
 
 enum exit_code seed_again(const struct options *options, const cJSON *status)
@@ -61,7 +69,7 @@ enum exit_code seed_again(const struct options *options, const cJSON *status)
 	if (result != EXIT_DONE)
 		return result;
 	if (view_node(role, node) == NULL)
-		return command_fail(options, "%s is not among the nodes of %s", node, name);
+		return command_fail(options, "%s is not among the nodes of role %s", node, name);
 	cJSON_ArrayForEach(copy, copies_of(role)) print_loss(copy, node);
 	(void)fflush(stdout);
 	if (options->dry_run)
@@ -83,11 +91,11 @@ static void print_fate(const cJSON *copy, const char *node)
 
 	if (strcmp(name, node) == 0)
 		(void)printf("%s: %s\n", name,
-		             is_empty ? "has no data: the role begins with none"
-		                      : "its data becomes the initial data of the role");
+		             is_empty ? "has no data: the role begins with an empty data set"
+		                      : "that node's data becomes the initial data of the role");
 	else
-		(void)printf("%s: gets a copy from %s%s\n", name, node,
-		             is_empty ? "" : "; any data that it has is kept aside");
+		(void)printf("%s: gets a copy of the data from %s%s\n", name, node,
+		             is_empty ? "" : "; any data that the node already has is kept aside");
 	(void)fflush(stdout);
 }
 
@@ -147,7 +155,8 @@ static void print_seeded(const cJSON *role, const char *name)
 {
 	const char *outage = json_string(json_get(role, "replication"), "outage", NULL);
 
-	(void)printf("%s is already seeded; nothing was changed\n", name);
+	(void)printf("role %s is already seeded with its initial data; nothing was changed\n",
+	             name);
 	if (outage != NULL)
 		(void)printf("%s %s\nas a last resort, `failoverd move %s NODE --accept-data-loss` "
 		             "continues from the copy on NODE\n",

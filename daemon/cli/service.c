@@ -49,9 +49,9 @@ static void fix_service(void *context, const struct service *service)
 		    command_fail(fixing->options, "%s is a display name; the service name is %s",
 		                 service->name, service->real_name);
 	else if (service->is_absent)
-		print_change(service->name, "not on this host");
+		print_change(service->name, "this service is not on this host, so it is skipped");
 	else if (services_fix(service->name, print_change, &error) == CODE_OK)
-		(void)printf("only the daemon starts %s\n", service->name);
+		(void)printf("from now on, only the daemon starts %s\n", service->name);
 	else
 		fixing->result = command_fail(fixing->options, "%s", error.text);
 }
@@ -103,11 +103,12 @@ static enum exit_code run_service_install(const struct options *options)
 
 	if (code == CODE_OK && installation.lacking[0] != '\0')
 		(void)fprintf(stderr,
-		              "failoverd: service install: not available on this host: %s\n",
+		              "failoverd: service install: the service is installed without these "
+		              "settings, which are not available on this host: %s\n",
 		              installation.lacking);
-	return finish(
-	    code, &error, options,
-	    "installed; it starts with this host, and now with `failoverd service start`");
+	return finish(code, &error, options,
+	              "the service is installed and starts with this host; to start it now, run "
+	              "`failoverd service start`");
 }
 
 static enum exit_code run_directory(const struct options *options)
@@ -115,7 +116,7 @@ static enum exit_code run_directory(const struct options *options)
 	struct error error;
 
 	return finish(platform_install_directory(options->operands[0], &error), &error, options,
-	              "only administrators can change the directory");
+	              "the directory is protected: only administrators can change it");
 }
 
 /* Removes the address filter that a killed daemon has left. The filter stays if it may still be
@@ -140,7 +141,8 @@ static enum exit_code run_service_uninstall(const struct options *options)
 
 	if (code == CODE_OK)
 		remove_filter(options->run_dir);
-	return finish(code, &error, options, "removed; configuration, key and state are kept");
+	return finish(code, &error, options,
+	              "the service is removed; configuration, key and state are kept");
 }
 
 static enum exit_code run_service_start(const struct options *options)
@@ -174,9 +176,9 @@ const struct subcommand command_service_fix = {
     .options = {HOST_OPTIONS},
     .run = run_service_fix,
     .summary = "keep Windows from starting the services of roles",
-    .details = "Sets their start type to Manual, and removes their recovery actions and triggers. "
-	       "Services that depend on them no longer start by themselves either. Prints each "
-	       "change, and stops nothing.",
+    .details = "Sets the start type of the roles' Windows services to Manual, and removes their "
+	       "recovery actions and triggers. Services that depend on them no longer start by "
+	       "themselves either. Prints each change, and stops nothing.",
 };
 
 const struct subcommand command_service_uninstall = {

@@ -171,7 +171,7 @@ def places_after_reload(text, before, nodes):
     meanings = (
         ("stopped: no node", lambda _: DOWN),
         ("stopped", lambda _: frozenset(nodes)),
-        ("moves away", lambda owner: frozenset(nodes) - {owner}),
+        ("moves to another node", lambda owner: frozenset(nodes) - {owner}),
         ("", lambda owner: frozenset([owner])),
     )
     return {

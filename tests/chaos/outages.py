@@ -148,7 +148,7 @@ def wrong_length(text, words, outage):
 def disagreement(texts, cause, outage):
     """In words, what is wrong with these outputs of `why`, one of each member; None: nothing."""
     text = texts[0]
-    summary = "".join(re.findall(r"^\d+ attempts? to start it failed:.*", text, re.M))
+    summary = "".join(re.findall(r"^\d+ attempts? to start the role failed:.*", text, re.M))
     failures = {
         (name, node): int(times or 1)
         for name, node, times in re.findall(r"(\w+) on (\w+)(?: \((\d+) times\))?", summary)

@@ -7,8 +7,9 @@ import outages
 from test_chaos import SEEDS
 
 STORY = """web went from alpha to beta: it failed on alpha: resource db: exited
-web was down for 2000 ms, give or take 900 ms: from a failure between two checks on alpha
-3 attempts to start it failed: db on alpha (2 times), db on beta.
+web was down for 2000 ms, give or take 900 ms: from a resource failure between two \
+health checks on alpha
+3 attempts to start the role failed: db on alpha (2 times), db on beta.
 """
 OUTAGE = outages.Outage(10, 12.2, {("db", "alpha"): 2, ("db", "beta"): 1})
 

@@ -30,7 +30,7 @@ ACCEPT = r"failoverd config accept \S+ \S+"
 def form_cluster(site):
     succeed(*[one.type("msiexec /i failoverd.msi /qn") for one in site.consoles.values()])
     inviter = site.alpha.type("failoverd init --cluster-name office --start")
-    inviter.wait_line("Waiting for them", PATIENCE)
+    inviter.wait_line("Waiting for the other hosts", PATIENCE)
     node, witness = re.findall(r"failoverd join \S+ \S+ --start", inviter.text())
     joins = site.consoles["beta"].type(node), site.consoles["w1"].type(f"{witness} --witness")
     succeed(*joins, inviter)

@@ -105,7 +105,7 @@ def type_the_manual():
         site.install_product("Ledger")
         succeed(*[console.type(install) for console in site.consoles.values()])
         inviter = site.alpha.type(init)
-        inviter.wait_line("Waiting for them", PATIENCE)
+        inviter.wait_line("Waiting for the other hosts", PATIENCE)
         printed = join.replace("10.0.0.11", site.alpha.address).replace("TOKEN", r"\S+")
         lines = zip(HOSTS[1:], re.findall(printed, inviter.text()), strict=True)
         succeed(*[site.consoles[name].type(line) for name, line in lines], inviter)
@@ -150,7 +150,7 @@ def test_an_address_that_answers_is_refused(site):
     wizard = site.alpha.type(f"failoverd config add-role Printing {used} --nodes beta")
     site.accept(wizard, site.accept_line)
     assert wizard.wait_end(PATIENCE) == 1 and site.files() == before
-    assert f"beta: {used} is in use: a host answers" in wizard.text()
+    assert f"beta: address {used} is in use: another host answers" in wizard.text()
 
 
 def test_winrm_starts_the_command_on_the_hosts_that_it_reaches(site):
@@ -168,7 +168,7 @@ def test_winrm_starts_the_command_on_the_hosts_that_it_reaches(site):
     succeed(remote, by_hand)
     (requests / "beta.code").write_text("0")
     succeed(wizard)
-    assert "gamma: WinRM could not run the command there" in wizard.text()
+    assert "gamma: WinRM could not run `failoverd config accept` there" in wizard.text()
     assert site.owner("Second", SECOND, HOSTS[1:])
     assert site.start_types("Second", ["alpha"]) == {AUTOMATIC}
 

@@ -48,7 +48,7 @@ def test_three_commands_a_host_make_a_healthy_cluster():
         first, *others = consoles
         succeed(*[console.type(install) for console in consoles])
         inviter = first.type(init)
-        inviter.wait_line("Waiting for them", PATIENCE)
+        inviter.wait_line("Waiting for the other hosts", PATIENCE)
         printed = join.replace("10.0.0.11", first.address).replace("TOKEN", r"\S+")
         lines = re.findall(printed, inviter.text())
         succeed(*[console.type(line) for console, line in zip(others, lines, strict=True)], inviter)

@@ -112,7 +112,7 @@ def test_a_follower_stops_before_its_leader_when_only_that_is_renamed(scene):
     web = database_and_two_users(scene, "follower")
     scene.hold("job")
     scene.cluster.roles[0].name = web.settings["with"] = "data"
-    assert "role web: stopped: it follows role data" in scene.reload("alpha", "beta", "w1")
+    assert "role web: stopped: it must run with role data" in scene.reload("alpha", "beta", "w1")
     scene.wait("alpha job TERM 1")
     scene.stays(1)
     scene.let_go("job")
@@ -172,9 +172,9 @@ def test_a_dry_run_names_a_role_that_a_constraint_will_move(scene, edit):
     cluster.write_configuration()
     plan = "".join(cluster.command("alpha", "reload", "--dry-run", "--force")[1:])
     assert (
-        "role web: moves away: never on the same node as store"
+        "role web: moves to another node: never on the same node as store"
         if edit == "never_with"
-        else "role web: stopped: it follows role store"
+        else "role web: stopped: it must run with role store"
     ) in plan, plan
     scene.reload("w1", "beta", "alpha")
     scene.wait("alpha app end 1", "beta app start 1")

@@ -91,8 +91,8 @@ In any case, earlier operator commands that the new voters do not know of are lo
     for name in ("alpha", "beta"):
         assert story(cluster, name)[0] == forced
     assert re.search(
-        r"^generation 2, forced: alpha, beta, gamma\nlast forced on gamma by user \d+ "
-        r"at \S+: fire$",
+        r"^generation 2, forced: alpha, beta, gamma\n"
+        r"quorum was last forced on node gamma by user \d+ at \S+: fire$",
         cluster.command("alpha", "quorum")[1],
         re.M,
     )

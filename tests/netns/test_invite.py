@@ -34,7 +34,7 @@ def invite(cluster):
     program = cluster.remote.start("alpha", verb="invite")
     program.is_expected_to_end = True
     cluster.wait_for(
-        lambda: "Waiting for them" in program.text() or not program.is_running(),
+        lambda: "Waiting for the other hosts" in program.text() or not program.is_running(),
         "alpha waits",
         PATIENCE,
     )

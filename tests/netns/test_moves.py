@@ -242,7 +242,7 @@ def test_a_rehearsal_measures_what_a_client_sees(make):
     assert f"longest outage {max(outages)} ms" in text
     assert cluster.owner("web") == "alpha"
     code, text = rehearse(9)
-    assert code == 1 and "no connection succeeds" in text, text
+    assert code == 1 and "no TCP connection to the --connect address" in text, text
 
 
 def test_a_move_waits_for_a_target_that_has_just_started(make):

@@ -303,7 +303,7 @@ def begin(cluster, name, *words):
 
 def commands_of(program):
     """The words of each `failoverd join` that the program has printed."""
-    program.wait_line("Waiting for them", PATIENCE)
+    program.wait_line("Waiting for the other hosts", PATIENCE)
     return [
         each.split()
         for each in re.findall(r"failoverd (join \S+ \S+(?: --reverse)?)", program.text())

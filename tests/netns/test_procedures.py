@@ -287,7 +287,7 @@ def test_a_dry_run_of_a_reload_names_the_one_role_that_has_to_leave(make, import
 
     plan = cluster.must(A, "reload", "--dry-run")
 
-    assert f"role {leaves}: moves away: never on the same node as {important}\n" in plan
+    assert f"role {leaves}: moves to another node: never on the same node as {important}\n" in plan
     assert f"role {important}: kept" in plan, plan
     for name in (C, B, A):
         cluster.must(name, "reload")
@@ -302,7 +302,7 @@ def test_a_dry_run_of_a_reload_leaves_a_role_in_maintenance_where_it_is(make):
 
     plan = cluster.must(A, "reload", "--dry-run")
 
-    assert "role web: kept" in plan and "role db: moves away" in plan, plan
+    assert "role web: kept" in plan and "role db: moves to another node" in plan, plan
     for name in (C, B, A):
         cluster.must(name, "reload")
     cluster.wait_for(lambda: owners(cluster) == {"web": A, "db": B}, "it comes true")
@@ -315,7 +315,10 @@ def test_a_reload_names_a_role_that_it_displaces_on_another_node(make):
 
     plan = cluster.must(A, "reload", "--dry-run", "--force")
 
-    assert "role test on beta: stopped: no node can take it; no capacity left next to db\n" in plan
+    assert (
+        "role test on beta: stopped: no node can take the role; no capacity left next to db\n"
+        in plan
+    )
     assert "role test would be stopped" in cluster.command(C, "reload")[2]
     for name in (C, B, A):
         cluster.must(name, "reload", "--force")

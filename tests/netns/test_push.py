@@ -126,7 +126,7 @@ def test_an_owner_that_the_new_file_does_not_list_hands_over(cluster):
     cluster.write_configuration("alpha")
     code, text = cluster.remote.config("alpha", "push")
     assert code == 0, text
-    assert "alpha: role web: moves away" in text
+    assert "alpha: role web: moves to another node" in text
     cluster.wait_up("web", "beta")
     cluster.probe("web").wait_owner("beta")
     cluster.wait_for(lambda: not differs(cluster), "all use the same")
@@ -191,7 +191,7 @@ def test_a_failure_in_the_middle_says_who_has_what_and_how_to_go_back(cluster):
     assert "w1: Connection ?[2Jreset" in text, "nothing steers the terminal"
     for line in (
         "beta: uses the new configuration",
-        "w1: not known",
+        "w1: configuration not known",
         "alpha: uses the previous configuration",
         "config rollback --",
     ):
@@ -209,7 +209,7 @@ def test_one_node_can_go_back_alone(cluster):
     options = alpha.options("config", "key", "state-dir", "run-dir")
 
     code, text = alpha.host.run([alpha.binary, "config", "rollback", *options])
-    assert code == 1 and "no other version was in use here" in text, text
+    assert code == 1 and "no other version of the configuration was in use here" in text, text
     before, after = edit(cluster)
     code, text = alpha.host.run([alpha.binary, "config", "push", *options, "--", "/bin/true", "%m"])
     assert code == 1 and "beta: not accepted" in text, "a command that does nothing is no answer"

@@ -53,7 +53,7 @@ def test_the_first_edit_can_be_undone(cluster):
     """No other version was in use yet."""
     before = file_of(cluster, "alpha")
     code, text = cluster.remote.config("alpha", "rollback")
-    assert code == 1 and "no other version was in use here" in text, text
+    assert code == 1 and "no other version of the configuration was in use here" in text, text
     for text in ("[cluster\n", ""):
         (cluster.members["alpha"].directory / "failoverd.ini").write_text(text)
         code, text = cluster.remote.config("alpha", "rollback")
@@ -126,7 +126,7 @@ def test_a_command_that_runs_nothing_there_is_explained(cluster):
     alpha = cluster.members["alpha"]
     options = alpha.options("config", "key", "state-dir", "run-dir")
     code, text = alpha.host.run([alpha.binary, "config", "push", *options, "--", "/bin/true", "%m"])
-    assert code == 1 and "beta: not accepted: the command succeeded, but" in text, text
+    assert code == 1 and "beta: not accepted: the remote command succeeded, but" in text, text
 
 
 def test_roles_that_exchange_their_only_nodes_are_refused_at_once(make):

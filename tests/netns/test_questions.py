@@ -147,7 +147,7 @@ def test_links_that_work_in_one_direction_are_found(asked):
 def test_what_the_cluster_survives_is_told_before_and_after_a_failure(asked):
     asked.wait_for(lambda: asked.command("alpha", "quorum")[0] == 0, "no risk is reported")
     code, out, _ = asked.command("alpha", "quorum")
-    assert code == 0 and "quorum survives the loss of any 1\n" in out
+    assert code == 0 and "quorum survives the loss of any 1 of these voters\n" in out
     table = asked.must("alpha", "what-if")
     assert table.startswith("MEMBER ") and out.endswith(table)
     asked.must("alpha", "maintenance", "--cluster", "--for", "1m")

@@ -127,12 +127,13 @@ def test_a_reload_foretells_what_becomes_of_roles_and_settings(make):
 
     for line in (
         "role web: kept, nothing restarts",
-        "role mail: moves away: the new file does not list this node for it",
-        "role old: stopped: the new file does not have it",
+        "role mail: moves to another node: "
+        "the new configuration does not list this node for the role",
+        "role old: stopped: the new configuration no longer has this role",
         "role new: added",
         "[cluster] lease: 2s -> 10s",
         "[witness w2] added",
-        "voters: the file and the cluster have different voters",
+        "voters: the new configuration and the running cluster have different voters",
     ):
         assert line in text, text
 

@@ -141,7 +141,7 @@ def test_another_command_starts_over(roll):
     code, text = roll.finish(f'test "$1" = beta && exit 3; {COMMAND}')
 
     assert code == 1
-    assert "the earlier roll had a different command or different members" in text
+    assert "the interrupted roll had a different command or different members" in text
     assert "may have left beta paused" in text and "exit code 3" in text
     roll.file.write_text("{")
     code, text = roll.finish()
@@ -171,7 +171,7 @@ def test_a_roll_continues_after_the_reboot_of_its_own_host(roll):
     again = alpha.host.start("roll", roll.words(command))
 
     assert again.wait_end(40) == 0, again.text()
-    assert "this host was rebooted while the command ran" in again.text()
+    assert "this host was rebooted while the roll's command ran" in again.text()
     assert roll.seen() == ["beta", "gamma", "alpha"]
     roll.assert_over()
 
@@ -207,7 +207,7 @@ def test_a_roll_stops_at_the_first_node_that_its_command_has_broken(make, tmp_pa
 
     code, text = roll.finish(f'rm -f "$0/program"; {COMMAND}')
 
-    assert code == 1 and f"beta is not ready: app command: {program}" in text, text
+    assert code == 1 and f"beta fails its host check: app command: {program}" in text, text
     assert "beta stays paused" in text and roll.seen() == ["beta"]
 
 

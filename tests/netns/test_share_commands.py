@@ -45,7 +45,7 @@ def test_an_owner_that_only_the_witness_shows_is_no_outage(share):
         [],
         "unknown",
         real["epoch"],
-        "web is on beta now, as the witness shows",
+        "web is on beta now, according to the witness",
     )
     assert any(text.startswith("web is on beta, as share shows") for text in status["warnings"])
 
@@ -90,7 +90,7 @@ def test_dynamic_quorum_ends_at_four_voters(make, tmp_path):
         "the voters cannot change",
     )
     out = cluster.command("alpha", "quorum")[1]
-    assert "down to 4" in out, out
+    assert "at least 4 voters remain" in out, out
     assert "not a majority without share, which takes no part in changes" in out, out
 
 

@@ -259,7 +259,7 @@ def test_a_reload_on_a_frozen_file_system_keeps_the_role(make):
     with cluster.want("disk", "alpha"):
         code, _, err = cluster.command("alpha", "reload", "--timeout", "9s")
         assert cluster.probe("web").changes() == ["alpha"]
-        assert code != 0 and "when its disk answers" in err, err
+        assert code != 0 and "when its disk responds" in err, err
     cluster.wait_for(
         lambda: (now := cluster.status("alpha")) and now.json["pid"] != before.json["pid"],
         "the reload follows the thaw",

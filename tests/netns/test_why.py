@@ -128,7 +128,12 @@ def test_every_cause_is_told(make, tmp_path):
     (tmp_path / "deaf-beta").touch()
     cluster.wait_up("api", "alpha")
     tell(cluster, "beta", "api", "it failed on beta: resource job: probe exec")
-    show(cluster, "alpha", "api", r"was down for \d+ ms.*: from a failure between two checks")
+    show(
+        cluster,
+        "alpha",
+        "api",
+        r"was down for \d+ ms.*: from a resource failure between two health checks",
+    )
     capture(cluster, "probe-failure", "api")
     cluster.must("w1", "drain", "--keep-roles", "beta")  # else its next attempt may come first
     (tmp_path / "deaf-alpha").touch()
@@ -310,7 +315,9 @@ def test_an_outage_is_told_whole_with_each_failed_attempt(make, tmp_path):
     assert sorted(re.findall(r" ms  (\w+) +resource db: start", text)) == [
         node for node, _ in failures
     ]
-    assert re.search(rf"{len(failures)} attempts to start it failed: db on beta.*db on alpha", text)
+    assert re.search(
+        rf"{len(failures)} attempts to start the role failed: db on beta.*db on alpha", text
+    )
     assert "journal" not in text and "knows more" not in text
 
 
@@ -345,7 +352,9 @@ def test_a_thawed_node_does_not_call_a_role_down_that_is_up_elsewhere(make):
     cluster.isolate("alpha")
     cluster.thaw("alpha")
     cluster.wait_for(lambda: "was frozen" in why(cluster, "alpha", "web"), "alpha has noticed")
-    assert why(cluster, "alpha", "web").startswith("web has no owner that alpha knows of: ")
+    assert why(cluster, "alpha", "web").startswith(
+        "web has no owner, as far as member alpha knows: "
+    )
     cluster.heal()
     cluster.settle()
 

@@ -264,7 +264,9 @@ def test_a_new_role_asks_each_member_from_this_computer(desk, running):
     before = running.configuration
     error = desk.error(f"{ADD} -ComputerName alpha -Credential $anna")
     assert error.startswith("Refused,Add-FailoverdGenericServiceRole: ")
-    assert all(f"{node}: 10.0.0.101 is in no network" in error for node in ("alpha", "beta"))
+    assert all(
+        f"{node}: address 10.0.0.101 is in no network" in error for node in ("alpha", "beta")
+    )
     assert desk("$Opened") == ["alpha anna", "beta anna", "w1 anna"]
     assert desk("@(Get-PSSession).Count; @(Get-Job).Count") == [1, 0]
     for words in '-ServiceName "a`n[role b" 10.0.0.5', "-ServiceName --help 10.0.0.5":

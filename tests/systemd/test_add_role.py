@@ -219,13 +219,17 @@ def test_the_command_of_the_tutorial_makes_a_role_that_moves(cluster):
 
 BAD = {
     "unknown service": (("lonely", FREE), REFUSED, "beta: lonely.service"),
-    "address of a host": (("spare", "{client}"), REFUSED, "is in use: a host answers"),
-    "address of a member": (("spare", "{beta}"), REFUSED, "beta: 10.77.0.12 is in use"),
-    "address of a node": (("spare", f"{OTHER_NETWORK}.1"), REFUSED, "alpha: 10.88.0.1 is in use"),
+    "address of a host": (("spare", "{client}"), REFUSED, "is in use: another host answers"),
+    "address of a member": (("spare", "{beta}"), REFUSED, "beta: address 10.77.0.12 is in use"),
+    "address of a node": (
+        ("spare", f"{OTHER_NETWORK}.1"),
+        REFUSED,
+        "alpha: address 10.88.0.1 is in use",
+    ),
     "address of a role": (("spare", VIP), REFUSED, "resource web-ip has this address"),
     "broadcast address": (("spare", "10.77.0.255"), REFUSED, "10.77.0.255"),
-    "no network": (("spare", "10.99.0.5"), REFUSED, "beta: 10.99.0.5 is in no network"),
-    "wrong prefix": (("spare", f"{FREE}/16"), REFUSED, "has the prefix /24 there"),
+    "no network": (("spare", "10.99.0.5"), REFUSED, "beta: address 10.99.0.5 is in no network"),
+    "wrong prefix": (("spare", f"{FREE}/16"), REFUSED, "has the prefix /24 on that node"),
     "role": (("spare", FREE, "--role-name", "web"), REFUSED, "role web exists"),
     "witness": (("spare", FREE, "--nodes", "alpha,w1"), USAGE, "'w1' is not a node"),
     "node twice": (("spare", FREE, "--nodes", "beta,beta"), USAGE, "listed twice"),
@@ -435,7 +439,7 @@ def test_a_repetition_finishes_a_command_that_was_killed_at_its_end(cluster):
 
 def test_a_copy_on_a_member_outside_the_role_is_pointed_out(cluster):
     report = add(cluster, "outside", FREE, "--nodes", "beta", "--dry-run")
-    assert "alpha: outside.service also runs there" in report["screen"], report
+    assert "alpha: service outside.service also runs there" in report["screen"], report
 
 
 def test_a_static_record_is_checked_and_noted(cluster):

@@ -283,20 +283,19 @@ static void write_cause(const struct incident *incident, const struct why_query 
 {
 	const char *role = incident->role, *from = incident->from, *to = last_owner(incident);
 	if (has_stayed(incident, query)) {
-		describe(
-		    out,
-		    "%s is still on %s as far as %s knows, which cannot reach it: no outage is "
-		    "known",
-		    role, from, query->self);
+		describe(out,
+		         "%s is still on %s as far as %s knows, but this member cannot reach that "
+		         "node: no outage is known",
+		         role, from, query->self);
 		return;
 	}
 	if (is_up_elsewhere(incident, query))
 		describe(out, "%s is on %s now%s; before that", role, query->owner,
-		         query->is_unheard ? ", as the witness shows" : "");
+		         query->is_unheard ? ", according to the witness" : "");
 	else if (!incident->is_over && is_surely_down(incident, query))
 		describe(out, "%s is down", role);
 	else if (!incident->is_over)
-		describe(out, "%s has no owner that %s knows of", role, query->self);
+		describe(out, "%s has no owner, as far as member %s knows", role, query->self);
 	else if (from[0] == '\0')
 		describe(out, "%s started on %s", role, to);
 	else if (incident->next == NULL)
@@ -313,9 +312,9 @@ static void write_outage(const struct incident *incident, const struct why_query
 	static const char *const onsets[] = {
 	    [ONSET_UNKNOWN] = "the first sign of it",
 	    [ONSET_STOP] = "the first resource that stopped on ",
-	    [ONSET_CHECK] = "a failure between two checks on ",
+	    [ONSET_CHECK] = "a resource failure between two health checks on ",
 	    [ONSET_SILENCE] = "the loss of contact with ",
-	    [ONSET_LEASE] = "the end of the lease on ",
+	    [ONSET_LEASE] = "the end of the role's lease on ",
 	};
 	const bool is_over = incident->is_over, is_known = incident->onset != ONSET_UNKNOWN;
 	const struct window began = incident->began;
@@ -356,7 +355,7 @@ static void write_partition(const struct incident *incident, char *out)
 	describe(out, ".");
 }
 
-/* Writes a summary such as "3 attempts to start it failed: app on beta (2 times), db on alpha." */
+/* Writes a summary such as "2 attempts to start the role failed: app on beta, db on alpha." */
 static void write_attempts(const struct incident *incident, char *out)
 {
 	struct place {
@@ -378,7 +377,7 @@ static void write_attempts(const struct incident *incident, char *out)
 	}
 	if (count == 0)
 		return;
-	describe(out, "%u attempt%s to start it failed:", count, count == 1 ? "" : "s");
+	describe(out, "%u attempt%s to start the role failed:", count, count == 1 ? "" : "s");
 	for (unsigned i = 0; i < PLACES_MAX && places[i].entry != NULL; i++) {
 		const struct journal_entry *entry = places[i].entry;
 		describe(out, "%s %s on %s", i == 0 ? "" : ",",
@@ -414,7 +413,7 @@ static void write_more(const struct incident *incident, const struct cause *caus
 	if (incident->is_over && !incident->is_up && incident->from[0] != '\0' &&
 	    entry_is(incident->next, "owner-seen") &&
 	    incident_has_journal(incident, last_owner(incident)))
-		describe(out, "%sThe journal of %s lacks the start of the role there.",
+		describe(out, "%sThe journal of %s does not record when the role started there.",
 		         out[0] != '\0' ? "\n" : "", last_owner(incident));
 	if (incident->onset == ONSET_UNKNOWN &&
 	    incident_is_cut(incident, incident->from, incident->first))

@@ -171,7 +171,7 @@ static cJSON *ask(struct addition *addition, const char *member, const char *ste
 	if (answer == NULL)
 		(void)fail(addition, "%s: %s: %s", member, failure,
 		           problems.text != NULL ? problems.text
-		                                 : "failoverd did not answer there");
+		                                 : "failoverd did not answer on that member");
 	buffer_clear(&output);
 	buffer_clear(&problems);
 	cJSON_free(question);
@@ -201,7 +201,7 @@ static void forget_settings(struct addition *addition)
 	for (unsigned i = 0; i < addition->members.count; i++)
 		if (!addition->members.items[i].is_left_out)
 			cJSON_Delete(ask(addition, addition->members.items[i].name, "keep",
-			                 "the saved settings were not removed"));
+			                 "the backup of the service's settings was not removed"));
 }
 
 /* --- step 1 */
@@ -219,7 +219,8 @@ static bool find_members(struct addition *addition, const cJSON *status)
 			turns_add(members, status, setup->members[i].name,
 			          setup->members[i].is_node);
 	if (!turns_leave_out(members, status, "config", addition->options->without))
-		return fail(addition, "--without lists a member that cannot be left out");
+		return fail(addition, "--without lists a name that is not a member of the cluster, "
+		                      "or lists one twice");
 	for (unsigned i = 0; i < members->count; i++) {
 		const struct member_turn *member = &members->items[i];
 		const bool is_node = node_named(addition, member->name) != NULL;
@@ -231,7 +232,7 @@ static bool find_members(struct addition *addition, const cJSON *status)
 			                member->name);
 		else if (!member->is_left_out && !member->is_up)
 			is_ready =
-			    fail(addition, "%s is down: start it, or leave it out with %s",
+			    fail(addition, "member %s is down: start it, or leave it out with %s",
 			         member->name, is_node ? "--nodes and --without" : "--without");
 	}
 	return is_ready;
@@ -251,7 +252,8 @@ static bool can_start_role(struct addition *addition, const cJSON *status)
 		if (!json_is(json_named(json_get(status, "members"), addition->role.nodes[i].name),
 		             "paused"))
 			return true;
-	return fail(addition, "every node of the role is drained: run `failoverd resume` for one");
+	return fail(addition, "every node of the role is drained, so none would start it: run "
+	                      "`failoverd resume` for one");
 }
 
 /* Takes a node's survey answer. It comes from another host, so each value is validated like
@@ -263,18 +265,19 @@ static bool take_node(struct addition *addition, struct role_node *node, const c
 	struct error error;
 
 	if (!(prefix >= 1 && prefix <= 8 * ADDRESS_BYTES))
-		return fail(addition, "%s: %s", node->name,
-		            json_string(survey, "taken", "it reports no network for the address"));
+		return fail(
+		    addition, "%s: %s", node->name,
+		    json_string(survey, "taken",
+		                "this node reports no network that contains the role's address"));
 	if (new_role_read_unit(json_string(survey, "unit", ""), node->unit, &error) != CODE_OK ||
 	    value_interface(json_string(survey, "interface", ""), node->interface, &error) !=
 	        CODE_OK)
 		return fail(addition, "%s: %s", node->name, error.text);
 	if (role->prefix != 0 && role->prefix != (uint8_t)prefix)
-		return fail(
-		    addition,
-		    "%s: the network of %s has the prefix /%.0f there, and not /%u: correct "
-		    "the address, or that interface",
-		    node->name, address_string(&role->address).text, prefix, role->prefix);
+		return fail(addition,
+		            "%s: the network of address %s has the prefix /%.0f on that node, and "
+		            "not /%u: correct the address, or that node's interface",
+		            node->name, address_string(&role->address).text, prefix, role->prefix);
 	role->prefix = (uint8_t)prefix;
 	return true;
 }
@@ -319,11 +322,11 @@ static bool check_files_and_address(struct addition *addition)
 			continue;
 		if (!json_equals(survey, "file", addition->base.digest) ||
 		    !json_is(survey, "is_in_use"))
-			is_fit = fail(
-			    addition,
-			    "%s: its file differs from that of this host, or is not in use: "
-			    "run `failoverd config push` on the host with the right file first",
-			    name);
+			is_fit = fail(addition,
+			              "%s: its configuration file differs from that of this host, "
+			              "or is not in use: run `failoverd config push` on the host "
+			              "with the right file first",
+			              name);
 		if (!is_resumed(addition) && json_string(survey, "taken", NULL) != NULL)
 			is_fit = fail(addition, "%s: %s", name, json_string(survey, "taken", ""));
 	}
@@ -332,7 +335,8 @@ static bool check_files_and_address(struct addition *addition)
 
 static bool compose(struct addition *addition)
 {
-	struct error error = {.text = "there is no memory for the new configuration sections"};
+	struct error error = {
+	    .text = "out of memory while composing the new role's configuration sections"};
 
 	new_role_print(&addition->role, &addition->sections);
 	if (addition->sections.has_failed ||
@@ -390,8 +394,8 @@ static void warn_of_other_copies(struct addition *addition)
 		if (node_named(addition, name) == NULL && has_run(addition, name))
 			(void)fprintf(
 			    stderr,
-			    "warning: %s: %s also runs there, and will keep running beside the "
-			    "role: stop and disable it, or make %s a node of the role\n",
+			    "warning: %s: service %s also runs there, and will keep running beside "
+			    "the role: stop and disable it, or make %s a node of the role\n",
 			    name, service_title(addition->role.unit).text, name);
 	}
 }
@@ -401,7 +405,9 @@ static void warn_of_other_copies(struct addition *addition)
 static bool stop_service(void *context)
 {
 	((struct addition *)context)->may_have_switched = true;
-	return tell_nodes(context, "stop", "the service was not stopped", false);
+	return tell_nodes(context, "stop",
+	                  "the service was not stopped, so the new role cannot take it over",
+	                  false);
 }
 
 static bool push(struct addition *addition, bool is_trial, const char *unfixed)
@@ -462,7 +468,9 @@ static void move_to_first_node(const struct addition *addition)
 static bool carry_out(struct addition *addition)
 {
 	addition->may_have_switched = is_resumed(addition);
-	if (tell_nodes(addition, "fix", "the settings of the service were not changed", false) &&
+	if (tell_nodes(addition, "fix",
+	               "the settings of the service were not changed, so the role cannot be added",
+	               false) &&
 	    push(addition, false, NULL)) {
 		forget_settings(addition);
 		move_to_first_node(addition);
@@ -471,23 +479,25 @@ static bool carry_out(struct addition *addition)
 	/* Before undoing the change, have each node confirm that it no longer runs the role,
 	 * because the undo starts the service where it ran before. */
 	if (addition->may_have_switched &&
-	    !tell_nodes(addition, "disown", "that node may still run the role", true)) {
+	    !tell_nodes(addition, "disown",
+	                "that node may still run the new role, although adding the role has failed",
+	                true)) {
 		addition->is_changed = true;
 		return fail(
 		    addition,
-		    "role %s is not complete, and its service was not started again, because "
-		    "another node may run it: fix the cause and repeat this command",
+		    "adding role %s is not complete, and its service was not started again, "
+		    "because another node may run it: fix the cause and repeat this command",
 		    addition->role.name);
 	}
-	if (tell_nodes(addition, "undo", "the service was not put back as it was", true))
+	if (tell_nodes(addition, "undo",
+	               "the service was not put back as it was before `config add-role`", true))
 		return fail(addition, "role %s was not added; the service is as it was before",
 		            addition->role.name);
 	addition->is_changed = true;
-	return fail(
-	    addition,
-	    "role %s is not complete: fix the cause and repeat this command, or undo by hand "
-	    "the changes that it has listed",
-	    addition->role.name);
+	return fail(addition,
+	            "adding role %s is not complete: fix the cause and repeat this command, or "
+	            "undo by hand the changes that it has listed",
+	            addition->role.name);
 }
 
 static bool add(struct addition *addition)
@@ -501,10 +511,11 @@ static bool add(struct addition *addition)
 	show(addition, unfixed, sizeof unfixed);
 	warn_of_other_copies(addition);
 	if (!push(addition, true, unfixed))
-		return fail(addition,
-		            "the new file was refused; nothing was changed on any member");
+		return fail(
+		    addition,
+		    "the new configuration file was refused; nothing was changed on any member");
 	if (addition->options->dry_run) {
-		(void)puts("Every member accepts the role; nothing was changed");
+		(void)puts("Dry run: every member accepts the role; nothing was changed");
 		return addition->is_changed = true;
 	}
 	if (!addition->options->json && !prompt_confirm("Add this role?"))
@@ -555,11 +566,10 @@ static enum exit_code confirm_existing(struct addition *addition, const cJSON *s
 		if (!turns_is_up(member) || !json_is(member, "config_differs") ||
 		    turns_is_listed(options->without, name))
 			continue;
-		(void)fail(
-		    addition,
-		    "this host has role %s, but %s uses another configuration: run `failoverd "
-		    "config push` on the host with the right file",
-		    addition->role.name, name);
+		(void)fail(addition,
+		           "this host has role %s, but member %s uses another configuration: run "
+		           "`failoverd config push` on the host with the right file",
+		           addition->role.name, name);
 		return EXIT_REFUSED;
 	}
 	(void)printf("Role %s exists already; nothing was changed\n", addition->role.name);
@@ -591,8 +601,8 @@ static enum exit_code decide(struct addition *addition, const cJSON *status)
 	if (in_use != version_local_meaning(&addition->base))
 		(void)fail(
 		    addition,
-		    "%s has changes that are not in use, and they would reach all members: run "
-		    "`failoverd config push` or `failoverd config rollback` first",
+		    "%s has changes that are not in use, and adding the role would send them to "
+		    "all members: run `failoverd config push` or `failoverd config rollback` first",
 		    options->config);
 	else if (exists(addition))
 		return confirm_existing(addition, status);
@@ -628,7 +638,9 @@ static enum exit_code run(struct addition *addition)
 		return refuse(addition, EXIT_USAGE,
 		              "expected SERVICE ADDRESS [-- COMMAND WORD...]");
 	if (host_open(&addition->host, &quiet) != EXIT_DONE)
-		return refuse(addition, EXIT_CONFIG, "the configuration or the key cannot be used");
+		return refuse(
+		    addition, EXIT_CONFIG,
+		    "this host's configuration or key file cannot be used, so no role was added");
 	if (version_read(options->config, &addition->base, &error) != CODE_OK)
 		return refuse(addition, EXIT_CONFIG, error.text);
 	if (new_role_choose_nodes(&addition->role, &addition->host->config.setup,
@@ -637,7 +649,8 @@ static enum exit_code run(struct addition *addition)
 	enum exit_code result = client_status(options, &status);
 	result = result == EXIT_DONE
 	             ? decide(addition, status)
-	             : refuse(addition, result, "cannot query the daemon on this host");
+	             : refuse(addition, result,
+	                      "cannot query the daemon on this host, so no role was added");
 	cJSON_Delete(status);
 	return result;
 }

@@ -49,7 +49,8 @@ static enum code name_file(char path[FILE_PATH_BYTES], const char *config, const
 	if (snprintf(path, FILE_PATH_BYTES, "%s.undo-%016" PRIx64, config, name_id(found.unit)) >=
 	    FILE_PATH_BYTES)
 		return error_set(error, CODE_TOO_LARGE,
-		                 "cannot save the settings: the configuration's path is too long");
+		                 "cannot back up the service's settings: the path of the "
+		                 "configuration file is too long");
 	return CODE_OK;
 }
 
@@ -71,7 +72,9 @@ static void save(struct step *step, const char *service)
 		return;
 	if (step->count == SAVED_MAX)
 		(void)error_set(&step->error, CODE_TOO_LARGE,
-		                "more than %d services would have to be changed", SAVED_MAX);
+		                "cannot add the role: the start settings of more than %d services "
+		                "would have to be changed",
+		                SAVED_MAX);
 	else
 		(void)services_save(service, &step->saved[step->count++], &step->error);
 }
@@ -138,9 +141,10 @@ static enum code stop(struct step *step)
 	while (code == CODE_OK &&
 	       (code = survey_service(step->unit, &found, &step->error)) == CODE_OK && found.runs)
 		if (!wait_again(end, POLL_MS))
-			return error_set(&step->error, CODE_TIMEOUT,
-			                 "%s still runs after its stop: stop it by hand",
-			                 service_title(step->unit).text);
+			return error_set(
+			    &step->error, CODE_TIMEOUT,
+			    "service %s still runs although it was asked to stop: stop it by hand",
+			    service_title(step->unit).text);
 	return code;
 }
 
@@ -172,15 +176,15 @@ static enum code disown(struct step *step)
 
 	find_manager(step, &is_managed);
 	if (is_managed)
-		return error_set(
-		    &step->error, CODE_EXISTS,
-		    "the configuration of this node has a role with %s, so only the daemon "
-		    "may start it",
-		    service_title(step->unit).text);
+		return error_set(&step->error, CODE_EXISTS,
+		                 "the configuration of this node still has a role with service %s, "
+		                 "so only the daemon may start it",
+		                 service_title(step->unit).text);
 	while (!is_released(step))
 		if (!wait_again(end, POLL_MS))
 			return error_set(&step->error, CODE_TIMEOUT,
-			                 "role %s is still being stopped on this node", step->role);
+			                 "timed out: role %s is still being stopped on this node",
+			                 step->role);
 	return CODE_OK;
 }
 
@@ -242,7 +246,8 @@ static cJSON *run_action(const struct options *options, const struct action *act
 		return survey_member(options, question);
 	struct step *step = calloc(1, sizeof *step);
 	if (step == NULL) {
-		(void)fputs("there is no memory for the settings of the service\n", stderr);
+		(void)fputs("out of memory while handling the settings of the new role's service\n",
+		            stderr);
 		return NULL;
 	}
 	step->options = options;
@@ -263,13 +268,15 @@ static enum exit_code run_role_step(const struct options *options)
 	while (action < end && strcmp(action->name, options->operands[0]) != 0)
 		action++;
 	if (action == end)
-		return command_misused(options, "expected survey, fix, stop, disown, undo or keep");
+		return command_misused(
+		    options, "unknown step; expected survey, fix, stop, disown, undo or keep");
 	if (file_read_input(input, sizeof input, &length, &error) != CODE_OK)
 		return command_fail(options, "%s", error.text);
 	(void)platform_outlive_readers(true); /* the step must finish if the login breaks */
 	cJSON *question = cJSON_ParseWithLength((const char *)input, length);
 	if (question == NULL)
-		return command_fail(options, "standard input did not arrive, or is not JSON");
+		return command_fail(options, "the request from `config add-role` did not arrive on "
+		                             "standard input, or is not JSON");
 	cJSON *answer = run_action(options, action, question);
 	char *text = answer != NULL ? cJSON_PrintUnformatted(answer) : NULL;
 	const enum exit_code result = text != NULL ? EXIT_DONE : EXIT_REFUSED;

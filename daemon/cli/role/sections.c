@@ -199,14 +199,17 @@ static const char *find_conflict(const struct config_resource *one, const struct
 
 	for (size_t i = 0; i < count; i++)
 		if (strcmp(one->name, new_role_resource(role, endings[i]).text) == 0)
-			return "the name that the new resource needs: choose another --role-name";
+			return "the name that a resource of the new role needs: choose another "
+			       "--role-name";
 	if (has_unit(one, role->unit))
-		return "this service already, and a service can be in one resource only";
+		return "this service already, and a service can belong to only one resource";
 	if (strcasecmp(one->followed_unit, role->unit) == 0 && role->unit[0] != '\0')
 		return "this service with type = follow, so another system starts and stops it";
 	if (has_address(one, role))
-		return "this address already: choose another one";
-	return has_record(one, role) ? "this DNS name already: choose another one" : NULL;
+		return "this address already: choose another address for the new role";
+	return has_record(one, role)
+	           ? "this DNS name already: choose another --dns-name for the new role"
+	           : NULL;
 }
 
 enum code new_role_check_unique(const struct new_role *role, const struct config *config,
@@ -215,14 +218,14 @@ enum code new_role_check_unique(const struct new_role *role, const struct config
 	if (setup_role_of(&config->setup, name_id(role->name)) < config->setup.role_count)
 		return error_set(
 		    error, CODE_EXISTS,
-		    "role %s exists, with another service, address, DNS name or nodes: "
-		    "choose another --role-name, or edit the file",
+		    "role %s exists, with another service, address, DNS name or nodes: choose "
+		    "another --role-name, or edit the configuration file",
 		    role->name);
 	for (unsigned i = 0; i < config->resource_count; i++) {
 		const char *conflict = find_conflict(&config->resources[i], role);
 
 		if (conflict != NULL)
-			return error_set(error, CODE_EXISTS, "resource %s has %s",
+			return error_set(error, CODE_EXISTS, "the existing resource %s has %s",
 			                 config->resources[i].name, conflict);
 	}
 	return CODE_OK;
@@ -298,7 +301,8 @@ enum code new_role_append(const struct version *base, const char *sections, stru
 	}
 	buffer_clear(&text);
 	if (!fits)
-		return error_set(error, CODE_TOO_LARGE, "the configuration would be too large");
+		return error_set(error, CODE_TOO_LARGE,
+		                 "the configuration file would be too large with the new role");
 	return config_file_try(after->text, after->length, NULL, error) == CODE_OK
 	           ? CODE_OK
 	           : error_wrap(error, "the configuration would not be valid with this role");

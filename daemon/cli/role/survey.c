@@ -30,7 +30,7 @@ struct survey {
 static void inspect_file(struct survey *survey, const struct options *options)
 {
 	struct version *version = calloc(1, sizeof *version);
-	struct error error = {.text = "there is no memory for the configuration"};
+	struct error error = {.text = "out of memory while reading the configuration file"};
 
 	if (version != NULL && version_read(options->config, version, &error) == CODE_OK) {
 		const uint64_t in_use = client_local_digest(options->run_dir, options->timeout, 0);
@@ -60,9 +60,10 @@ enum code survey_service(const char *unit, struct found_service *found, struct e
 	if (code != CODE_OK)
 		return code;
 	if (view.state == SERVICE_ABSENT)
-		return error_set(error, CODE_NOT_FOUND,
-		                 "%s: install it there, or choose other nodes with --nodes",
-		                 view.text);
+		return error_set(
+		    error, CODE_NOT_FOUND,
+		    "%s: install the service on that node, or choose other nodes with --nodes",
+		    view.text);
 	found->runs = view.state != SERVICE_DOWN && view.state != SERVICE_FAILED;
 	return new_role_read_unit(view.name, found->unit, error);
 }
@@ -86,8 +87,10 @@ static void inspect_service(struct survey *survey, const char *unit)
 		return;
 	}
 	if (found.runs)
-		json_sentence(survey->changes, "%s: stopped, until the role starts it on one node",
-		              service_title(found.unit).text);
+		json_sentence(
+		    survey->changes,
+		    "%s: will be stopped, until the new role starts this service on one node",
+		    service_title(found.unit).text);
 	json_text(survey->answer, "unit", found.unit, true);
 	json_bool(survey->answer, "needs_fix", survey->needs_fix);
 }
@@ -179,10 +182,11 @@ static void inspect_address(struct survey *survey, const struct address *address
 	const bool is_here = find_network(address, &network);
 
 	if (network.prefix == 0 && !is_here) {
-		json_sentence(survey->problems,
-		              "%s is in no network of this node, or that interface has no link: "
-		              "choose another address, or other nodes with --nodes",
-		              text.text);
+		json_sentence(
+		    survey->problems,
+		    "address %s is in no network of this node, or the interface for that network "
+		    "has no link: choose another address, or other nodes with --nodes",
+		    text.text);
 		return;
 	}
 	json_text(survey->answer, "interface", network.interface, true);
@@ -192,12 +196,13 @@ static void inspect_address(struct survey *survey, const struct address *address
 	const enum code code =
 	    is_here ? CODE_OK : platform_ping(&targets, span_ms(PING_MS), &error);
 	if (code != CODE_OK && code != CODE_TIMEOUT) {
-		json_sentence(survey->problems, "cannot find out whether %s is free: %s", text.text,
-		              error.text);
+		json_sentence(survey->problems, "cannot find out whether address %s is free: %s",
+		              text.text, error.text);
 	} else if (code == CODE_OK) {
-		(void)error_set(
-		    &error, CODE_EXISTS, "%s is in use: %s; choose a free address", text.text,
-		    is_here ? "this node has that address" : "a host answers at that address");
+		(void)error_set(&error, CODE_EXISTS,
+		                "address %s is in use: %s; choose a free address", text.text,
+		                is_here ? "this node already has that address"
+		                        : "another host answers pings at that address");
 		json_text(survey->answer, "taken", error.text, true);
 	}
 }
@@ -225,13 +230,13 @@ static void inspect_name(struct survey *survey, const char *name, const struct a
 		uv_freeaddrinfo(request.addrinfo);
 	if (other[0] != '\0')
 		json_sentence(survey->problems,
-		              "%s is in use: it resolves to %s; remove that record, or choose "
-		              "another name",
+		              "DNS name %s is in use: it resolves to %s; remove that record, or "
+		              "choose another name",
 		              name, other);
 	else if (failed != 0 && !registers)
 		json_sentence(survey->problems,
-		              "%s does not resolve (%s): create a static record for %s, or let the "
-		              "role register the name with --dns-server ADDRESS",
+		              "DNS name %s does not resolve (%s): create a static record for %s, "
+		              "or let the role register the name with --dns-server ADDRESS",
 		              name, uv_strerror(failed), address_string(address).text);
 }
 

@@ -21,9 +21,9 @@ static const struct step {
 	const char *name, *text;
 } steps[] = {
     {"role-step", "Checking the new role, or preparing its service"},
-    {"receive", "Checking a configuration"},
-    {"switch", "Switching to that configuration"},
-    {"discard", "Discarding that configuration"},
+    {"receive", "Checking the configuration that the other member sent"},
+    {"switch", "Switching to the received configuration"},
+    {"discard", "Discarding the received configuration"},
 };
 
 struct accepting {
@@ -39,13 +39,14 @@ static void accepted(void *context, const char *words)
 {
 	struct accepting *accepting = context;
 
-	(void)printf("Connected. %s must show the words %s\n", accepting->sender, words);
+	(void)printf("Connected. To verify the connection, %s must show the words %s\n",
+	             accepting->sender, words);
 	(void)fflush(stdout);
 	if (prompt_confirm("Does the other host show these words?"))
 		return;
 	(void)command_fail(accepting->options,
-	                   "the words were not confirmed; someone else may have the token: stop "
-	                   "the command that printed it, and try again");
+	                   "the verification words were not confirmed; someone else may have the "
+	                   "token: stop the command that printed it, and try again");
 	guest_close(accepting->guest);
 }
 
@@ -55,11 +56,11 @@ static void ended(void *context, const struct error *error)
 
 	(void)command_fail(accepting->options, "%s", error->text);
 	if (accepting->has_changed_service)
-		(void)command_fail(
-		    accepting->options,
-		    "the service of the new role may be stopped, and no longer starts "
-		    "with this host: repeat `failoverd config add-role` on %s",
-		    accepting->sender);
+		(void)command_fail(accepting->options,
+		                   "`config add-role` was interrupted, so the service of the new "
+		                   "role may be stopped, and no longer starts with this host: "
+		                   "repeat `failoverd config add-role` on %s",
+		                   accepting->sender);
 	guest_close(accepting->guest);
 }
 
@@ -126,8 +127,8 @@ static void run_step(struct accepting *accepting, const cJSON *order, cJSON *res
 		                          span_ms((int64_t)limit_ms));
 	}
 	if (code < 0)
-		buffer_add(&problems,
-		           "the step took too long or could not be started; see --timeout\n");
+		buffer_add(&problems, "this step of the configuration change took too long or "
+		                      "could not be started; see --timeout\n");
 	(void)cJSON_AddNumberToObject(result, "code", code);
 	add_text(result, "output", &output);
 	add_text(result, "problems", &problems);
@@ -136,12 +137,13 @@ static void run_step(struct accepting *accepting, const cJSON *order, cJSON *res
 static void finish(struct accepting *accepting, bool has_succeeded)
 {
 	if (has_succeeded) {
-		(void)printf("The command on %s has succeeded\n", accepting->sender);
+		(void)printf("The configuration command on %s has succeeded\n", accepting->sender);
 		accepting->result = EXIT_DONE;
 	} else {
-		(void)command_fail(accepting->options,
-		                   "the command on %s has failed, and shows the reason there",
-		                   accepting->sender);
+		(void)command_fail(
+		    accepting->options,
+		    "the configuration command on %s has failed, and shows the reason there",
+		    accepting->sender);
 	}
 	guest_close(accepting->guest);
 }
@@ -183,10 +185,12 @@ static enum exit_code connect_and_serve(const struct options *options, const str
 	uv_loop_t loop;
 
 	if (sender == NO_MEMBER)
-		return command_fail(options, "%s is not the address of another member in %s",
-		                    options->operands[0], options->config);
+		return command_fail(
+		    options, "%s is not the address of another member in the configuration file %s",
+		    options->operands[0], options->config);
 	if (uv_loop_init(&loop) != 0)
-		return command_fail(options, "cannot create an event loop");
+		return command_fail(options, "cannot create an event loop: this host may be out of "
+		                             "memory or file descriptors");
 	accepting.sender = config->setup.members[sender].name;
 	settings->loop = &loop;
 	settings->port = config->members[sender].port;

@@ -52,7 +52,9 @@ enum code applied_choose(const struct options *options, const struct versions *v
 		                 versions->file);
 	if (config_file_is_missing(*path, NULL) == CODE_OK)
 		return error_set(error, CODE_NOT_FOUND,
-		                 "%s is missing: no other version was in use here", *path);
+		                 "cannot roll back: %s is missing, so no other version of the "
+		                 "configuration was in use here",
+		                 *path);
 	return CODE_OK;
 }
 
@@ -70,15 +72,17 @@ enum code applied_find(const struct options *options, const struct versions *ver
 	if (version_read_meaning(*path) != in_use)
 		return error_set(error, CODE_INVALID,
 		                 "%s is not the configuration in use, and this host has no copy of "
-		                 "that: apply or undo the edit",
+		                 "the one in use: apply or undo the edit",
 		                 versions->file);
 	/* Make the applied copy readable for the daemon's user; earlier versions did not. */
 	(void)platform_secret_share(*path, error);
 	if (platform_lesser_writer(options->run_dir, &user, error) == CODE_OK &&
 	    platform_may_use(&user, *path, USE_READ, error) != CODE_OK)
-		return error_set(error, CODE_INVALID,
-		                 "user %s cannot read %s: apply or undo the edit", user.name,
-		                 *path);
+		return error_set(
+		    error, CODE_INVALID,
+		    "the daemon's user %s cannot read %s, the copy of the configuration in use: "
+		    "apply or undo the edit of the configuration file",
+		    user.name, *path);
 	return CODE_OK;
 }
 

@@ -143,11 +143,11 @@ static enum exit_code compare(const cJSON *found, const char *name)
 	if (is_same)
 		(void)printf("%s and %s have the same configuration%s\n", self, name,
 		             json_is(json_get(here, "document"), "lacks_digest_key")
-		                 ? ", but without a digest_key their arguments, variables and "
-		                   "parameters are not compared"
+		                 ? ", but without a digest_key the arguments, variables and "
+		                   "parameters in it are not compared"
 		                 : "");
 	else
-		(void)printf("- is on %s, + is on %s\n", self, name);
+		(void)printf("lines with - are only on %s, lines with + only on %s\n", self, name);
 	if (!is_same)
 		config_diff_print(lines, &paint);
 	cJSON_Delete(lines);

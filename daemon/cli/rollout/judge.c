@@ -197,9 +197,10 @@ static struct edit_verdict explain(struct edit_verdict verdict, struct reload_sc
 	buffer_add(&why, "%s: ", verdict.why.text);
 	reload_schedule_explain(placed, verdict.unplaced, &why);
 	if (!why.has_failed)
-		(void)error_set(&verdict.why, CODE_DENIED,
-		                "%s; if that is intended, `failoverd stop` the role first",
-		                why.text);
+		(void)error_set(
+		    &verdict.why, CODE_DENIED,
+		    "%s; if the role is meant to go down, `failoverd stop` the role first",
+		    why.text);
 	buffer_clear(&why);
 	return verdict;
 }

@@ -25,11 +25,13 @@
 static const struct cli_option replaces_option = {
     .name = "--replaces",
     .value = "DIGEST",
-    .help = "refuse unless the current file has this digest"};
+    .help = "refuse unless the configuration file has this digest"};
 static const struct cli_option new_service_option = {
-    .name = "--new-service", .value = "RESOURCE", .help = "print the warnings about this resource"};
+    .name = "--new-service",
+    .value = "RESOURCE",
+    .help = "print the host check's warnings about this new resource"};
 static const struct cli_option unfixed_option = {
-    .name = "--unfixed", .help = "allow the host itself to still start the new service"};
+    .name = "--unfixed", .help = "accept that the host still starts the new service itself"};
 
 /* --- retired keys */
 
@@ -88,7 +90,8 @@ static enum code begin(const struct options *options, struct versions *versions,
 	(void)platform_outlive_readers(true);
 	*version = calloc(1, sizeof **version);
 	if (*version == NULL)
-		return error_set(error, CODE_SYSTEM, "no memory for the configuration");
+		return error_set(error, CODE_SYSTEM,
+		                 "out of memory while loading the configuration");
 	return lock_files(options, versions, error);
 }
 
@@ -105,8 +108,8 @@ static enum code check_replaced(const struct options *options, const struct vers
 	    strcmp(scratch->digest, digest) == 0)
 		return code;
 	return error_set(error, CODE_EXISTS,
-	                 "%s has been changed meanwhile, and that change would be lost: finish or "
-	                 "undo it, and try again",
+	                 "%s has been changed meanwhile, and this command would overwrite that "
+	                 "change: finish or undo the change, and try again",
 	                 versions->file);
 }
 
@@ -123,8 +126,8 @@ static enum code read_input(const char *digest, struct version *version, struct 
 	return strcmp(version->digest, digest) == 0
 	           ? CODE_OK
 	           : error_set(error, CODE_DAMAGED,
-	                       "the file did not arrive as it was sent: %zu bytes with the digest "
-	                       "%s, expected %s",
+	                       "the configuration file did not arrive as it was sent: %zu bytes "
+	                       "with the digest %s, expected %s",
 	                       version->length, version->digest, digest);
 }
 
@@ -245,8 +248,8 @@ static enum code check_readable(const struct options *options, const struct vers
 	    platform_may_use(&user, versions->staged, USE_READ, error) != CODE_DENIED)
 		return CODE_OK;
 	return error_set(error, CODE_DENIED,
-	                 "the new file is private, and user %s could not read it: give %s a group "
-	                 "of that user and mode 640",
+	                 "the new configuration file is private, and the daemon's user %s could "
+	                 "not read it: give %s a group of that user and mode 640",
 	                 user.name, versions->file);
 }
 
@@ -334,8 +337,8 @@ static enum code find_staged(const struct versions *versions, const char *digest
 	if (code == CODE_OK && strcmp(version->digest, digest) == 0)
 		return CODE_OK;
 	return error_set(error, CODE_NOT_FOUND,
-	                 "%s is not the file that was sent: another `failoverd config` has "
-	                 "replaced or discarded it; try again",
+	                 "the staged configuration %s is not the file that was sent: another "
+	                 "`failoverd config` has replaced or discarded it; try again",
 	                 versions->staged);
 }
 
@@ -472,7 +475,7 @@ const struct subcommand command_config_switch = {
     .most = 2,
     .options = {&replaces_option, HOST_OPTIONS, &option_timeout},
     .run = run_config_switch,
-    .summary = "switch to the staged configuration",
+    .summary = "switch to the configuration that a push has staged",
 };
 
 const struct subcommand command_config_discard = {
@@ -481,5 +484,5 @@ const struct subcommand command_config_discard = {
     .most = 1,
     .options = {HOST_OPTIONS, &option_timeout},
     .run = run_config_discard,
-    .summary = "remove the staged configuration",
+    .summary = "remove the configuration that a push has staged",
 };

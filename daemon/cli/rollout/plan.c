@@ -74,7 +74,8 @@ static void preview(struct plan *plan, const char *run_dir)
 	const cJSON *role;
 
 	if (config == NULL) {
-		buffer_add(plan->lines, "resources: cannot tell what changes: out of memory\n");
+		buffer_add(plan->lines, "resources: cannot tell what changes with the new "
+		                        "configuration: out of memory\n");
 		return;
 	}
 	config_copy(config, plan->after);
@@ -99,7 +100,9 @@ static void preview(struct plan *plan, const char *run_dir)
 	}
 	if (reload_preview(&asked, stopped, (struct preview_listener){note_act, plan}, &error) !=
 	    CODE_OK)
-		buffer_add(plan->lines, "resources: cannot tell what changes: %s\n", error.text);
+		buffer_add(plan->lines,
+		           "resources: cannot tell what changes with the new configuration: %s\n",
+		           error.text);
 	free(config);
 }
 
@@ -127,11 +130,14 @@ static void add_departure(struct plan *plan, const cJSON *role, uint8_t index)
 		reload_schedule_explain(&plan->placed, index, plan->lines);
 	} else if (constraint.kind == CONSTRAINT_WITH) {
 		buffer_add(plan->lines,
-		           ": stopped: it follows role %s, and starts again where that is up",
+		           ": stopped: it must run with role %s, and starts again on the node "
+		           "where that role is up",
 		           setup->roles[constraint.role].name);
 	} else {
-		buffer_add(plan->lines, ": moves away: %s",
-		           why[0] != '\0' ? why : "the new file does not list this node for it");
+		buffer_add(plan->lines, ": moves to another node: %s",
+		           why[0] != '\0'
+		               ? why
+		               : "the new configuration does not list this node for the role");
 		reload_schedule_warn(&plan->placed, index, plan->lines);
 	}
 	buffer_add(plan->lines, "\n");
@@ -160,7 +166,7 @@ static enum code add_copy(void *context, const char *name, const struct run_reco
 {
 	struct plan *plan = context;
 	const struct config *after = plan->after;
-	const char *becomes = "stopped; its data stays";
+	const char *becomes = "stopped; its data stays on disk";
 
 	(void)error;
 	if (!run_record_has_name(name, DRIVER_RECORD, record->resource))
@@ -194,16 +200,19 @@ static void add_data(struct plan *plan, const cJSON *role, uint8_t index)
 	{
 		receiving += copy_is_in_sync(copy) || cJSON_IsNumber(json_get(copy, "lag_ms"));
 		if (!is_kept && copy_is_in_sync(copy))
-			buffer_add(plan->lines, "role %s: %s has its newest data\n", name,
+			buffer_add(plan->lines, "role %s: node %s has its newest data\n", name,
 			           json_string(copy, "member", "?"));
 	}
 	if (json_equals(copy_on(role, plan->self), "state", "rebuilding"))
-		buffer_add(plan->lines,
-		           "role %s: the rebuild of the copy on this node is aborted\n", name);
+		buffer_add(
+		    plan->lines,
+		    "role %s: this change aborts the rebuild of the data copy on this node\n",
+		    name);
 	if (receiving > 0 && receiving < least && least > json_double(data, "min_copies") &&
 	    !json_is(data, "async"))
 		buffer_add(plan->lines,
-		           "role %s: accepts no writes until %u copies get them; now %u can\n",
+		           "role %s: accepts no writes until %u copies of its data receive them "
+		           "(min_copies); now %u can\n",
 		           name, least, receiving);
 }
 
@@ -216,8 +225,9 @@ static void add_role(struct plan *plan, const cJSON *role)
 		return;
 	if (index == plan->after->setup.role_count)
 		add_change(plan, "role", name,
-		           is_here(plan, role) ? "stopped: the new file does not have it"
-		                               : "removed");
+		           is_here(plan, role)
+		               ? "stopped: the new configuration no longer has this role"
+		               : "removed");
 	else if (add_seeding(plan, index))
 		return;
 	else if (reload_schedule_stops(&plan->placed, index))
@@ -356,8 +366,8 @@ static void add_settings(struct plan *plan, const cJSON *before)
 		}
 	}
 	if (plan->is_rekeyed)
-		buffer_add(plan->lines,
-		           "private values are not compared, since digest_key changes\n");
+		buffer_add(plan->lines, "private values are not compared, since digest_key "
+		                        "changes: a change to one of them is not shown\n");
 	cJSON_Delete(lines);
 	cJSON_Delete(after);
 }
@@ -377,12 +387,11 @@ static void add_rest(struct plan *plan, const cJSON *facts, bool is_same)
 	if (!plan->is_any)
 		buffer_add(plan->lines, is_same ? "nothing changes\n"
 		                                : "nothing changes but the order of sections, or a "
-		                                  "private value\n");
+		                                  "private value in the configuration\n");
 	if (!is_digest(facts, "voters", voters_digest(&file)))
-		buffer_add(
-		    plan->lines,
-		    "voters: the file and the cluster have different voters: they change one at a "
-		    "time once every member has it, see `failoverd quorum`\n");
+		buffer_add(plan->lines, "voters: the new configuration and the running cluster "
+		                        "have different voters: they change one at a time once "
+		                        "every member has the file, see `failoverd quorum`\n");
 }
 
 /* Fetches a document from the local daemon into *answer, which the caller frees by deleting
@@ -444,13 +453,13 @@ static const char *find_obstacle(const cJSON *status)
 	    json_named(json_get(status, "members"), json_string(status, "self", ""));
 
 	if (json_is(self, "leaving"))
-		return "this daemon is shutting down; the next one reads the file";
+		return "this daemon is shutting down and cannot reload; the configuration is read "
+		       "at its next start";
 	if (cJSON_IsFalse(json_get(json_get(status, "guard"), "watches")))
-		return "this daemon has no guard, so it cannot be replaced while it runs";
+		return "this daemon has no guard process, so it cannot be reloaded while it runs";
 	if (json_is(self, "disk_fails"))
-		return "this member cannot write its state, so a new daemon could not start; "
-		       "repair "
-		       "its disk first";
+		return "this member cannot write its state file, so a new daemon could not start; "
+		       "repair its disk first";
 	return NULL;
 }
 

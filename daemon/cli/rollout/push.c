@@ -34,7 +34,7 @@
 enum { ASK_AGAIN_MS = 500 };
 
 static const struct cli_option from_option = {
-    .name = "--from", .value = "FILE", .help = "send this file, also to this host"};
+    .name = "--from", .value = "FILE", .help = "install this configuration file, on this host too"};
 
 struct push {
 	struct target_context context;
@@ -82,8 +82,8 @@ static void print_dropped(const struct setup *setup, const cJSON *status)
 		const char *name = json_string(member, "name", "");
 
 		if (!has_member(setup, name) && !view_is_passive(member))
-			(void)printf("%s: not in the file, so it is skipped: stop its daemon when "
-			             "the others have switched\n",
+			(void)printf("%s: not in the new configuration, so it is skipped: stop its "
+			             "daemon when the other members have switched\n",
 			             name);
 	}
 }
@@ -174,7 +174,8 @@ static void print_states(const struct push *push)
 	    [TARGET_STAGED] = "uses the previous configuration",
 	    [TARGET_SWITCHED] = "uses the new configuration",
 	    [TARGET_INSTALLED] = "has the new configuration; no daemon runs there",
-	    [TARGET_UNKNOWN] = "not known: `failoverd check --all` shows what its daemon uses",
+	    [TARGET_UNKNOWN] =
+		"configuration not known: `failoverd check --all` shows which one its daemon uses",
 	    [TARGET_LEFT_OUT] = "left out: uses the previous configuration",
 	};
 
@@ -187,7 +188,10 @@ static void print_states(const struct push *push)
 		back = "push";
 	else if (strcmp(push->action, "rollback") == 0)
 		on = "push";
-	(void)fputs("\nStopped before all members had switched:\n\n", stderr);
+	(void)fputs("\n"
+	            "Stopped before all members had switched their configuration:\n"
+	            "\n",
+	            stderr);
 	for (unsigned i = 0; i < push->count; i++)
 		(void)fprintf(stderr, "    %s: %s\n", push->targets[i].name,
 		              states[push->targets[i].state]);
@@ -201,7 +205,9 @@ static void print_left_out(const struct push *push)
 {
 	if (push->context.options->without == NULL)
 		return;
-	(void)printf("\nLeft out: %s. To send them the file when they are back:\n\n",
+	(void)printf("\n"
+	             "Left out: %s. To send these members the configuration when they are back:\n"
+	             "\n",
 	             push->context.options->without);
 	print_command(push, "push", NULL, stdout);
 }
@@ -229,10 +235,10 @@ static enum exit_code stage_all(struct push *push)
 	if (push->edit != NULL) /* the calling command reports the result */
 		return is_accepted ? EXIT_DONE : EXIT_REFUSED;
 	if (is_accepted)
-		(void)printf("every member accepts the new file; nothing was changed\n");
+		(void)printf("dry run: every member accepts the new file; nothing was changed\n");
 	else
-		(void)fputs("failoverd: config: nothing was changed on any member; leave out one "
-		            "that is down with --without\n",
+		(void)fputs("failoverd: config: nothing was changed on any member, since not all "
+		            "accepted the file; leave out one that is down with --without\n",
 		            stderr);
 	return is_accepted ? EXIT_DONE : EXIT_REFUSED;
 }
@@ -307,7 +313,8 @@ static bool stage_again(struct push *push)
 		if (target->is_known)
 			is_accepted &= target_stage(&push->context, target);
 		else
-			(void)printf("%s: not in the previous configuration: stop its daemon\n",
+			(void)printf("%s: not in the previous configuration, so it cannot be "
+			             "rolled back: stop its daemon\n",
 			             target->name);
 	}
 	return is_accepted;
@@ -318,8 +325,8 @@ static void go_back(struct push *push, const struct version *before,
                     struct verification *verification)
 {
 	if (before == NULL) {
-		(void)fputs("failoverd: config: cannot go back: this host lacks the previous "
-		            "configuration; correct the file and push it\n",
+		(void)fputs("failoverd: config: cannot go back: this host has no copy of the "
+		            "previous configuration; correct the configuration file and push it\n",
 		            stderr);
 		return;
 	}
@@ -334,8 +341,8 @@ static void go_back(struct push *push, const struct version *before,
 	push->context.config_digest = version_meaning(before);
 	if (!stage_again(push) || switch_all(push) != EXIT_DONE) {
 		discard_all(push);
-		(void)fputs("failoverd: config: not all members have gone back: `failoverd check "
-		            "--all` shows which differ.",
+		(void)fputs("failoverd: config: not all members have gone back to the previous "
+		            "configuration: `failoverd check --all` shows which differ.",
 		            stderr);
 		/* Print advice only for a plain push: a command that has made the edit gives its
 		 * own. */
@@ -350,7 +357,7 @@ static void go_back(struct push *push, const struct version *before,
 	(void)fprintf(stderr, "failoverd: config: the members use the previous configuration, %s",
 	              is_up ? "and the roles are up again" : "but not all roles are up");
 	if (push->edit == NULL)
-		(void)fprintf(stderr, "; the file that failed is %s.previous",
+		(void)fprintf(stderr, "; the configuration that failed is saved as %s.previous",
 		              push->context.options->config);
 	(void)fputc('\n', stderr);
 }
@@ -431,10 +438,9 @@ static bool find_replaced(const struct push *push, struct version *version)
 		    (push->is_new ? is_used_here(push, version) : is_used_elsewhere(push, version)))
 			return true;
 	if (push->is_new)
-		(void)fputs(
-		    "failoverd: config: warning: this host has no copy of the configuration "
-		    "in use, and cannot go back to it\n",
-		    stderr);
+		(void)fputs("failoverd: config: warning: this host has no copy of the "
+		            "configuration in use, and cannot go back to it if the new one fails\n",
+		            stderr);
 	return false;
 }
 
@@ -623,10 +629,11 @@ enum exit_code config_prepare(const struct options *options, const char *caller,
 	if (code != CODE_OK)
 		return client_failed(caller, &error);
 	if (!is_current) {
-		(void)fprintf(stderr,
-		              "failoverd: %s: %s has changes that are not in use, and they would "
-		              "reach all members: `failoverd config push` or `rollback` first\n",
-		              caller, options->config);
+		(void)fprintf(
+		    stderr,
+		    "failoverd: %s: %s has changes that are not in use, and this command would "
+		    "send them to all members: `failoverd config push` or `rollback` first\n",
+		    caller, options->config);
 		return EXIT_REFUSED;
 	}
 	(void)puts("Checking that every member can be reached");
@@ -641,7 +648,7 @@ const struct subcommand command_config_push = {
     .options = {&from_option, &option_dry_run, &option_force, &option_without, &option_by_hand,
                 HOST_OPTIONS, &option_timeout},
     .run = run_config_push,
-    .summary = "send this host's file to all members, or to none",
+    .summary = "send this host's configuration to all members, or none",
     .details = "COMMAND reaches a member, with %m replaced by its name: -- ssh root@%m. All "
 	       "members check the file first, and then switch one after the other.\n" REACH_HELP,
 };

@@ -24,7 +24,7 @@
 enum { POLL_EVERY_MS = 20 };
 
 static const struct cli_option keep_config_option = {
-    .name = "--keep-config", .help = "switch only the binary, and apply no edit"};
+    .name = "--keep-config", .help = "switch only the binary; keep the configuration in use"};
 
 static enum code ask(const struct options *options, const char *action, cJSON **answer,
                      struct error *error)
@@ -74,7 +74,8 @@ static enum exit_code wait_for_another(const struct options *options, double bef
 		now = ask_worker(options, &error);
 		is_new = now.pid > 0 && now.pid != before;
 		if (now.pid == 0 && guard > 0 && uv_kill((int)guard, 0) == UV_ESRCH) {
-			(void)fputs("failoverd: reload: the daemon has exited; see its log\n",
+			(void)fputs("failoverd: reload: the daemon has exited during the reload; "
+			            "see its log\n",
 			            stderr);
 			return EXIT_NOT_RUNNING;
 		}
@@ -84,8 +85,9 @@ static enum exit_code wait_for_another(const struct options *options, double bef
 		return EXIT_DONE;
 	}
 	if (now.pid == before) {
-		(void)fputs("failoverd: reload: not finished: the daemon keeps its roles, and "
-		            "switches when its disk answers and no role starts or stops\n",
+		(void)fputs("failoverd: reload: not finished yet: the daemon keeps its roles, and "
+		            "completes the reload when its disk responds and no role is starting "
+		            "or stopping\n",
 		            stderr);
 		return EXIT_NOT_RUNNING;
 	}
@@ -107,8 +109,10 @@ static enum exit_code replace(const struct options *options, struct accepted acc
 	if (option_is_set(options, &keep_config_option))
 		accepted.kept = accepted.digest;
 	if (!accepted_write(options->run_dir, accepted))
-		return command_fail(options, "cannot write to %s: %s, or make room there",
-		                    options->run_dir, platform_elevation_advice());
+		return command_fail(
+		    options,
+		    "cannot write to the daemon's run directory %s: %s, or free some space there",
+		    options->run_dir, platform_elevation_advice());
 	if (ask(options, "reload-binary", &answer, &error) != CODE_OK)
 		return client_failed("reload", &error);
 	enum exit_code result = client_print("reload", answer);
@@ -123,7 +127,8 @@ static enum exit_code replace(const struct options *options, struct accepted acc
 	if (client_local_digest(options->run_dir, options->timeout, accepted.digest) !=
 	    accepted.digest)
 		return command_fail(options,
-		                    "the daemon has read a file other than %s; see its log",
+		                    "the daemon has reloaded, but has read a configuration file "
+		                    "other than %s; see its log",
 		                    options->config);
 	if (!option_is_set(options, &keep_config_option))
 		applied_keep(options->config);
@@ -183,7 +188,8 @@ static enum exit_code plan_and_replace(const struct options *options, struct con
 		result = EXIT_REFUSED;
 	const bool is_known = plan.changes.text != NULL && !plan.changes.has_failed;
 	if (result == EXIT_DONE && (is_known || has_answered))
-		(void)fputs(is_known ? plan.changes.text : "cannot tell what changes\n", stdout);
+		(void)fputs(is_known ? plan.changes.text : "cannot tell what the reload changes\n",
+		            stdout);
 	(void)fflush(stdout);
 	if (result == EXIT_DONE && !options->dry_run)
 		result = replace(options, (struct accepted){.digest = after->local_digest,
@@ -201,8 +207,8 @@ static enum exit_code open_and_replace(const struct options *options, unsigned o
 
 	if (speaks_first_protocol(options)) {
 		(void)fputs(
-		    "failoverd: reload: the running daemon uses protocol 1, which this program "
-		    "does not: stop the daemon on all members, then start it on all\n",
+		    "failoverd: reload: the running daemon uses protocol 1, which this version no "
+		    "longer supports: stop the daemon on all members, then start it on all\n",
 		    stderr);
 		return EXIT_REFUSED;
 	}
@@ -262,6 +268,6 @@ const struct subcommand command_reload_for_signal = {
     .name = "internal reload",
     .options = {HOST_OPTIONS, &option_timeout},
     .run = run_reload_for_signal,
-    .summary = "reload, and show a refusal in the status",
+    .summary = "reload the daemon; if refused, show that in the status",
     .details = "The daemon runs this command when it gets SIGHUP.",
 };

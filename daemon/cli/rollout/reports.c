@@ -145,19 +145,21 @@ void report_print_remarks(const cJSON *seen, const char *name)
 	if (!json_is(seen, "configured") || json_equals(seen, "wanted", "stopped"))
 		return;
 	if (cJSON_IsFalse(json_get(json_get(seen, "replication"), "seeded"))) {
-		(void)printf("role %s is down until `failoverd seed %s NODE`\n", name, name);
+		(void)printf("role %s is down until you choose its initial data with `failoverd "
+		             "seed %s NODE`\n",
+		             name, name);
 		return;
 	}
 	if (!json_equals(seen, "phase", "up") || report_missing(seen) != NULL) {
-		(void)printf("role %s was not up before, and is not yet; see `failoverd "
-		             "status %s`\n",
+		(void)printf("role %s was not up before the configuration change, and is still not "
+		             "up; see `failoverd status %s`\n",
 		             name, name);
 		return;
 	}
 	cJSON_ArrayForEach(resource, json_get(seen, "resources"))
 	{
 		if (!json_equals(resource, "state", "up") && !json_equals(resource, "detail", ""))
-			(void)printf("role %s runs without %s: %s\n", name,
+			(void)printf("role %s runs without resource %s: %s\n", name,
 			             json_string(resource, "name", "?"),
 			             json_string(resource, "detail", ""));
 	}
@@ -176,8 +178,9 @@ void report_print_not_up(const cJSON *status, const char *name, const cJSON *ans
 		              json_string(role, "owner", "?"),
 		              json_string(resource, "detail", json_string(resource, "state", "?")));
 	else
-		(void)fputs(role == NULL ? "the daemon here does not report the role"
-		                         : "no node runs it",
+		(void)fputs(role == NULL
+		                ? "the daemon on this host does not list the role in its status"
+		                : "no node runs the role",
 		            stderr);
 	cJSON_ArrayForEach(member, json_get(answers, "members"))
 	{

@@ -139,7 +139,9 @@ void reload_schedule_warn(const struct reload_schedule *made, uint8_t r, struct 
 	const char *doubt = doubt_of(view_node(role_seen(made, r), next));
 
 	if (doubt != NULL)
-		buffer_add(out, "; it may stay down, since %s is not ready now: %s", next, doubt);
+		buffer_add(out,
+		           "; the role may stay down, since its next node %s is not ready now: %s",
+		           next, doubt);
 }
 
 void reload_schedule_explain(const struct reload_schedule *made, uint8_t r, struct buffer *out)
@@ -148,17 +150,18 @@ void reload_schedule_explain(const struct reload_schedule *made, uint8_t r, stru
 	char constraint[CONSTRAINT_TEXT_BYTES];
 
 	if (reload_schedule_awaits_seed(made, r)) {
-		buffer_add(out,
-		           "it has replicated data, and is down until `failoverd seed %s NODE`",
-		           setup->roles[r].name);
+		buffer_add(
+		    out, "the role has replicated data, and is down until `failoverd seed %s NODE`",
+		    setup->roles[r].name);
 		/* A role that is new in the file may need no seed: the voters keep the in-sync set
 		 * of an earlier role with the same name. */
 		if (!json_is(role_seen(made, r), "configured"))
-			buffer_add(out, ", unless it was seeded under this name before");
+			buffer_add(out, ", unless a role of this name was seeded before");
 		return;
 	}
 	constraint_text(setup, made->schedule.constraints[r], constraint);
-	buffer_add(out, "no node can take it%s%s", constraint[0] != '\0' ? "; " : "", constraint);
+	buffer_add(out, "no node can take the role%s%s", constraint[0] != '\0' ? "; " : "",
+	           constraint);
 	for (uint8_t i = 0; i < setup->roles[r].node_count; i++) {
 		const uint8_t node = setup->roles[r].nodes[i];
 		const char *name = setup->members[node].name;

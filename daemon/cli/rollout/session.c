@@ -91,12 +91,14 @@ static enum code fits(void *context, const struct inviter_guests *guests, struct
 		const struct peer *peer = find_peer(context, guests->items[i].name);
 
 		if (peer == NULL || !has_key(peer, &guests->items[i].key))
-			return error_set(error, CODE_DENIED,
-			                 "this host is not among the members that are expected");
+			return error_set(
+			    error, CODE_DENIED,
+			    "the connecting host is not among the members that are expected: run "
+			    "`config accept` on the host that it was printed for");
 		for (size_t k = 0; k < i; k++)
 			if (strcmp(guests->items[k].name, peer->name) == 0)
-				return error_set(error, CODE_EXISTS, "%s is connected already",
-				                 peer->name);
+				return error_set(error, CODE_EXISTS,
+				                 "member %s is connected already", peer->name);
 	}
 	return CODE_OK;
 }
@@ -109,7 +111,7 @@ static void joined(void *context, const struct join_guest *guest, const struct a
 	peer->is_connected = true;
 	(void)printf("%s: connected from %s", peer->name, address_string(from).text);
 	if (!peer->has_shell)
-		(void)printf("; it must show the words %s", words);
+		(void)printf("; to verify the connection, that host must show the words %s", words);
 	(void)putchar('\n');
 	(void)fflush(stdout);
 }
@@ -117,7 +119,8 @@ static void joined(void *context, const struct join_guest *guest, const struct a
 static void left(void *context, const struct join_guest *guest)
 {
 	find_peer(context, guest->name)->is_connected = false;
-	(void)fprintf(stderr, "%s: `failoverd config accept` has ended there\n", guest->name);
+	(void)fprintf(stderr, "%s: disconnected: `failoverd config accept` has ended there\n",
+	              guest->name);
 }
 
 static void ended(void *context, enum inviter_end end)
@@ -158,7 +161,7 @@ static void on_shell_exit(uv_process_t *shell, int64_t code, int number)
 	uv_close((uv_handle_t *)shell, NULL);
 	if (peer->session->is_over)
 		return;
-	(void)printf("%s: WinRM could not run the command there\n", peer->name);
+	(void)printf("%s: WinRM could not run `failoverd config accept` there\n", peer->name);
 	print_command(peer);
 }
 
@@ -181,7 +184,8 @@ static bool start_shell(struct peer *peer, char *program)
 	peer->shell.data = peer;
 	peer->has_shell = uv_spawn(&peer->session->loop, &peer->shell, &how) == 0;
 	if (peer->has_shell)
-		(void)printf("%s: asking it through WinRM to connect\n", peer->name);
+		(void)printf("%s: asking this member through WinRM to connect to this host\n",
+		             peer->name);
 	else
 		uv_close((uv_handle_t *)&peer->shell, NULL);
 	return peer->has_shell;
@@ -272,9 +276,11 @@ static bool exchange(struct push_session *session, struct peer *peer, cJSON *ste
 	/* Disconnect the member, or its late result would be taken for that of the next step. */
 	inviter_dismiss(session->inviter, peer->name);
 	peer->is_connected = false;
-	(void)fprintf(stderr, "%s: %s\n", peer->name,
-	              session->is_late ? "the member did not answer in time; see --timeout"
-	                               : "the member is not connected any more");
+	(void)fprintf(
+	    stderr, "%s: %s\n", peer->name,
+	    session->is_late
+		? "the member did not answer in time during the configuration change; see --timeout"
+		: "the member's `failoverd config accept` is not connected any more");
 	return false;
 }
 
@@ -284,17 +290,17 @@ static bool await_peers(struct push_session *session, const struct options *opti
 		(void)uv_run(&session->loop, UV_RUN_ONCE);
 	for (uint8_t i = 0; i < session->count && !session->is_complete; i++)
 		if (!session->peers[i].is_connected)
-			(void)command_fail(
-			    options,
-			    "%s did not connect in time, and nothing was changed: it "
-			    "has to reach TCP port %u of this host",
-			    session->peers[i].name, inviter_port(session->inviter));
+			(void)command_fail(options,
+			                   "member %s did not connect in time, and nothing was "
+			                   "changed: it has to reach TCP port %u of this host",
+			                   session->peers[i].name, inviter_port(session->inviter));
 	if (!session->is_complete)
 		return false;
-	if (session->has_printed_token && !prompt_confirm("Does each host show its words?")) {
+	if (session->has_printed_token &&
+	    !prompt_confirm("Does each host show its words, as printed above?")) {
 		(void)command_fail(options,
-		                   "the words were not confirmed, and nothing was changed: "
-		                   "try again, and keep the new tokens secret");
+		                   "the verification words were not confirmed, and nothing was "
+		                   "changed: try again, and keep the new tokens secret");
 		return false;
 	}
 	/* Send each member an empty step and wait: a member answers only when a person has
@@ -344,7 +350,8 @@ bool push_session_open(struct push_session **session, const struct options *opti
 		                   self == NO_MEMBER
 		                       ? "this host is not a member in the new configuration: push "
 		                         "it from another member"
-		                       : "there is no memory to wait for the other members");
+		                       : "cannot wait for the other members to connect: out of "
+		                         "memory or other system resources");
 		return false;
 	}
 	*session = made;

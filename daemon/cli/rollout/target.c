@@ -110,9 +110,10 @@ static void print_failure(const struct target_context *context, const struct tar
 	if (talk->code > 0)
 		(void)fprintf(stderr, ": exit code %d", talk->code);
 	else if (talk->code == 0)
-		(void)fputs(": the command succeeded, but failoverd did not answer there; it has "
-		            "to run the words after it on that member, as ssh does",
-		            stderr);
+		(void)fputs(
+		    ": the remote command succeeded, but failoverd did not answer there; the "
+		    "command after -- has to run its further arguments on that member, as ssh does",
+		    stderr);
 	(void)fputc('\n', stderr);
 }
 
@@ -184,8 +185,8 @@ static bool wait_until_used(const struct target_context *context, const struct t
 			return true;
 	} while (wait_again(end, ASK_AGAIN_MS));
 	(void)fprintf(stderr,
-	              "%s: switched, but has not confirmed that to the local daemon; see "
-	              "`failoverd status %s`\n",
+	              "%s: switched its configuration, but has not confirmed that to the local "
+	              "daemon; see `failoverd status %s`\n",
 	              target->name, target->name);
 	return false;
 }

@@ -200,7 +200,7 @@ static bool has_failed_on(const struct verification *verification, struct watche
 		clear(verification, role, node, report);
 	else if (is_new && role->was_up) {
 		complain(verification, "role %s failed on %s: %s", role->name, node->name,
-		         json_string(report, "detail", "see the log there"));
+		         json_string(report, "detail", "see that node's log"));
 		return true;
 	}
 	return false;
@@ -232,7 +232,7 @@ static bool has_restarted(const struct verification *verification, struct watche
 		return false;
 	complain(verification, "role %s failed on %s: resource %s: %s", role->name, owner,
 	         json_string(failed, "name", "?"),
-	         json_string(failed, is_new ? "last_failure" : "detail", "see the log there"));
+	         json_string(failed, is_new ? "last_failure" : "detail", "see that node's log"));
 	return true;
 }
 
@@ -274,7 +274,7 @@ static bool has_restarted_on_standby(const struct verification *verification, st
 			continue;
 		complain(verification, "role %s failed on %s: resource %s: %s", role->name,
 		         node->name, json_string(worst, "name", "?"),
-		         json_string(worst, "last_failure", "see the log there"));
+		         json_string(worst, "last_failure", "see that node's log"));
 		return true;
 	}
 	return false;
@@ -286,7 +286,7 @@ static bool has_failed_on_standby(const struct verification *verification, struc
 	if (failed != NULL)
 		complain(verification, "role %s failed on %s: resource %s: %s", role->name,
 		         json_string(failed, "member", "?"), json_string(failed, "name", "?"),
-		         json_string(failed, "detail", "see the log there"));
+		         json_string(failed, "detail", "see that node's log"));
 	return failed != NULL || has_restarted_on_standby(verification, role);
 }
 
@@ -470,8 +470,8 @@ static bool wait_for_replicas(struct verification *verification)
 		while ((copy = find_disconnected(verification, &verification->roles[i])) != NULL) {
 			if (!wait_again(end, POLL_MS)) {
 				(void)fprintf(stderr,
-				              "failoverd: config: role %s: the copy on %s does not "
-				              "reach its primary; it is %s\n",
+				              "failoverd: config: role %s: the replica on %s does "
+				              "not reach its primary; it is %s\n",
 				              verification->roles[i].name,
 				              json_string(copy, "member", "?"),
 				              json_string(copy, "text", "not reported"));
@@ -566,7 +566,7 @@ static enum outcome judge_replica(const struct verification *verification,
 		return OUTCOME_UP;
 	if (!json_equals(copy, "state", "broken") && !is_late)
 		return OUTCOME_PENDING;
-	(void)fprintf(stderr, "failoverd: config: role %s: the copy on %s is %s\n", role->name,
+	(void)fprintf(stderr, "failoverd: config: role %s: the data copy on %s is %s\n", role->name,
 	              member, json_string(copy, "text", "not reported"));
 	return OUTCOME_FAILED;
 }

@@ -112,7 +112,7 @@ static void print_closed(const struct wait *wait, struct end from, struct end to
 	const struct setup *setup = &wait->config->setup;
 	const uint8_t index = setup_member_of(setup, name_id(to.name));
 
-	(void)fprintf(stderr, "failoverd: %s: %s does not hear %s: ", wait->caller, to.name,
+	(void)fprintf(stderr, "failoverd: %s: member %s does not hear %s: ", wait->caller, to.name,
 	              from.name);
 	if (!is_running)
 		(void)fprintf(stderr,
@@ -133,8 +133,8 @@ static void print_member(const struct wait *wait, const cJSON *member, const cJS
 	if (is_in_state(member, "never-heard") &&
 	    cJSON_GetArraySize(json_get(member, "refused")) > 0) {
 		(void)fprintf(stderr,
-		              "failoverd: %s: datagrams from %s arrive, but are refused: see "
-		              "`failoverd status %s`\n",
+		              "failoverd: %s: datagrams from member %s arrive, but are refused: "
+		              "see `failoverd status %s`\n",
 		              wait->caller, name, name);
 		return;
 	}
@@ -195,7 +195,9 @@ static enum exit_code poll_status(struct wait *wait)
 			until = instant_earlier(until, instant_plus(now, span_ms(STARTUP_MS)));
 		} else if (!has_quorum(wait->status) && instant_reached(now, advise_at)) {
 			print_unheard(wait);
-			(void)fputs("Still waiting; Ctrl-C leaves the daemon running\n", stderr);
+			(void)fputs(
+			    "Still waiting for a quorum; Ctrl-C leaves the daemon running\n",
+			    stderr);
 			advise_at = INSTANT_NEVER;
 		}
 	}
@@ -236,10 +238,9 @@ static enum exit_code print_result(const struct wait *wait)
 	}
 	(void)fprintf(stderr, "failoverd: %s: no quorum yet: ", wait->caller);
 	if (json_string(json_get(wait->status, "generation"), "cluster_id", NULL) == NULL)
-		(void)fputs(
-		    "this host has not been admitted, and a new cluster begins only when all "
-		    "its members reach each other",
-		    stderr);
+		(void)fputs("this host has not been admitted to the cluster, and a new cluster "
+		            "begins only when all its members reach each other",
+		            stderr);
 	else
 		(void)fprintf(stderr, "%.0f of %.0f voters are reachable", heard, total);
 	(void)fputs(". The daemon keeps trying: see `failoverd status`\n", stderr);
@@ -280,7 +281,8 @@ enum code first_start_is_possible(const struct options *options, struct error *e
 	    (strcmp(options->config, places->config) != 0 ||
 	     strcmp(options->key, places->key) != 0))
 		return error_set(error, CODE_INVALID,
-		                 "--start: the service reads %s and %s; omit --config and --key",
+		                 "--start works only with the default paths, since the service "
+		                 "reads %s and %s; omit --config and --key",
 		                 places->config, places->key);
 	return config_file_is_missing(options->config, error);
 }

@@ -49,8 +49,8 @@ static enum code ask_for_role(const struct options *options, struct answers_of_i
 	if (code != CODE_OK || answers->virtual_address[0] == '\0')
 		return code;
 	propose_interface(answers->virtual_address, interface);
-	code = get(option_text(options, &interface_option), "Its network interface", interface,
-	           answer_is_interface, answers->interface, error);
+	code = get(option_text(options, &interface_option), "Network interface for that address",
+	           interface, answer_is_interface, answers->interface, error);
 	if (code == CODE_OK)
 		code = get(option_text(options, &role_option),
 		           "Name of the role that has this address", "web", answer_is_name,
@@ -78,8 +78,9 @@ static enum code ask(const struct options *options, struct answers_of_init *answ
 		           "Number of hosts, witnesses included", "3", answer_is_members,
 		           answers->members, error);
 	if (code == CODE_OK)
-		code = get(option_text(options, &preset_option), "Timing: lan, fast, ultra or wan",
-		           "lan", answer_is_timing, answers->timing, error);
+		code = get(option_text(options, &preset_option),
+		           "Timing preset: lan, fast, ultra or wan", "lan", answer_is_timing,
+		           answers->timing, error);
 	return code == CODE_OK ? ask_for_role(options, answers, error) : code;
 }
 
@@ -97,8 +98,8 @@ static enum code prepare(const struct options *options, struct answers_of_init *
 	enum code code = first_start_is_possible(options, error);
 	if (code == CODE_OK && first_start_is_witness_only(options))
 		code = error_set(error, CODE_DENIED,
-		                 "this host is installed as a witness, and the first member is a "
-		                 "node: run this on a node, and `failoverd join` here");
+		                 "this host is installed as a witness, but the first member must "
+		                 "be a node: run this on a node, and `failoverd join` here");
 	if (code == CODE_OK)
 		code = ask(options, answers, error);
 	if (code == CODE_OK)

@@ -36,7 +36,8 @@ enum code compose_check(const struct join_guest *guest, struct error *error)
 	if (!are_known(guest->addresses, guest->address_count) ||
 	    !are_known(guest->listen, guest->listen_count))
 		return error_set(error, CODE_INVALID,
-		                 "the joining host sent an address of an unknown kind");
+		                 "the joining host is refused: it sent an address that is neither "
+		                 "IPv4 nor IPv6");
 	return value_identifier(guest->name, name, error);
 }
 
@@ -126,7 +127,8 @@ static enum code compose(const struct invitation *invitation, const struct invit
 {
 	const enum code code = invitation->compose(invitation->context, guests, text, error);
 	if (code == CODE_OK && text->has_failed)
-		return error_set(error, CODE_SYSTEM, "no memory for the configuration");
+		return error_set(error, CODE_SYSTEM,
+		                 "out of memory while composing the configuration");
 	return code == CODE_OK ? config_file_try(text->text, text->length, NULL, error) : code;
 }
 
@@ -155,7 +157,8 @@ static void joined(void *context, const struct join_guest *guest, const struct a
 	if (guest->listen_count > 0)
 		buffer_add(&addresses, ", listening on ");
 	add_addresses(&addresses, guest->listen, guest->listen_count);
-	(void)printf("%s has joined from %s: %s at %s, %s a vote\n    It must show the words %s\n",
+	(void)printf("%s has joined from %s: %s at %s, %s a vote\n"
+	             "    To verify the connection, it must show the words %s\n",
 	             guest->name, address_string(from).text, guest->is_witness ? "witness" : "node",
 	             addresses.text != NULL ? addresses.text : "?", has_vote ? "with" : "without",
 	             words);
@@ -190,10 +193,11 @@ static enum code write_file(const struct invitation *invitation,
 static const char *complete(void *context, const struct inviter_guests *guests, size_t *length)
 {
 	struct waiting *waiting = context;
-	if (!prompt_confirm("Is that right, and does each host show its words?")) {
+	if (!prompt_confirm(
+		"Is that right, and does each host show its words, as printed above?")) {
 		(void)fprintf(stderr,
-		              "failoverd: %s: not confirmed; nothing was written: try again, and "
-		              "keep the new tokens secret\n",
+		              "failoverd: %s: the joining hosts were not confirmed; nothing was "
+		              "written: try again, and keep the new tokens secret\n",
 		              waiting->invitation->command);
 		return NULL;
 	}
@@ -241,9 +245,10 @@ static void print_commands(const struct invitation *invitation, const struct inv
 	if (invitation->connect_to.family != 0)
 		(void)printf("\nThe command with --reverse is for the host at %s.\n",
 		             address_string(&invitation->connect_to).text);
-	(void)printf(
-	    "\nWaiting for them on TCP port %u. Nothing is written until all have joined.\n",
-	    invitation->port);
+	(void)printf("\n"
+	             "Waiting for the other hosts on TCP port %u. Nothing is written until all "
+	             "have joined.\n",
+	             invitation->port);
 	(void)fflush(stdout);
 }
 
@@ -327,7 +332,9 @@ enum code ensure_own_key(const char *path, struct public_key *public, struct err
 {
 	struct secret_key secret;
 	if (sodium_init() < 0)
-		return error_set(error, CODE_SYSTEM, "libsodium cannot be initialized");
+		return error_set(error, CODE_SYSTEM,
+		                 "cannot generate or read the key of this host: the libsodium "
+		                 "library cannot be initialized");
 	platform_no_core_dumps();
 	/* lock the key in memory where that is allowed */
 	(void)sodium_mlock(&secret, sizeof secret);

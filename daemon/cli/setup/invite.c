@@ -49,11 +49,14 @@ static enum code compose(void *context, const struct inviter_guests *guests, str
 static void print_what_remains(const struct join_guest *guest, bool is_pushed)
 {
 	if (guest->is_witness)
-		(void)printf("\n%s gets its vote when it runs and every member has that file.\n",
+		(void)printf("\n"
+		             "Witness %s gets its vote when its daemon runs and every member has "
+		             "the new configuration.\n",
 		             guest->name);
 	else
-		(void)printf("\nIn the file, add %s to the `nodes` of the roles that it may own; "
-		             "remove `votes = 0` if it is to vote.\n",
+		(void)printf("\n"
+		             "In the configuration file, add %s to the `nodes` of the roles that "
+		             "it may own; remove `votes = 0` if it is to vote.\n",
 		             guest->name);
 	if (!is_pushed || !guest->is_witness)
 		(void)printf("Send the file to all members:\n\n    %s\n", config_push_example());
@@ -65,10 +68,11 @@ static enum exit_code finish(const struct options *options, const struct join_gu
 {
 	const bool pushes = options->operand_count > 0;
 	if (pushes && config_push(options, guest->name) != EXIT_DONE)
-		return command_fail(options,
-		                    "%s has joined, but members without the new file do not hear "
-		                    "it: fix the cause, then `failoverd config push`",
-		                    guest->name);
+		return command_fail(
+		    options,
+		    "%s has joined, but the push failed, and members without the new configuration "
+		    "do not hear it: fix the cause, then run `failoverd config push`",
+		    guest->name);
 	print_what_remains(guest, pushes);
 	return EXIT_DONE;
 }

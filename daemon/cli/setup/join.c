@@ -12,8 +12,8 @@
 #include "daemon/platform/process.h"
 #include "daemon/state/versions.h"
 
-static const struct cli_option witness_option = {.name = "--witness",
-                                                 .help = "this host only votes"};
+static const struct cli_option witness_option = {
+    .name = "--witness", .help = "join as a witness, which votes but runs no roles"};
 
 static const struct cli_option reverse_option = {
     .name = "--reverse", .help = "wait for the other host, which connects to ADDRESS"};
@@ -32,13 +32,14 @@ static void accepted(void *context, const char *words)
 	struct joining *joining = context;
 	(void)printf("Accepted. The other host must show the words %s\n", words);
 	if (!prompt_confirm("Does the other host show these words?")) {
-		(void)fputs("failoverd: join: not confirmed; someone else may have the token: stop "
-		            "the command that printed it, and try again\n",
-		            stderr);
+		(void)fputs(
+		    "failoverd: join: the verification words were not confirmed; someone else may "
+		    "have the token: stop the command that printed it, and try again\n",
+		    stderr);
 		guest_close(joining->guest);
 		return;
 	}
-	(void)puts("Waiting for the other host");
+	(void)puts("Waiting for the other host to send the configuration");
 	(void)fflush(stdout);
 }
 
@@ -48,7 +49,8 @@ static enum code store(void *context, const char *text, size_t length, bool is_p
 {
 	const struct joining *joining = context;
 	if (config_file_try(text, length, &joining->key, error) != CODE_OK)
-		return error_wrap(error, "the received configuration cannot be used here");
+		return error_wrap(
+		    error, "the configuration received from the cluster cannot be used here");
 	return (is_private ? config_file_create_private : config_file_create)(
 	    joining->options->config, (const uint8_t *)text, length, error);
 }
@@ -75,8 +77,8 @@ static enum code prepare(const struct options *options, struct guest_settings *s
 		code = value_address(options->operands[0], &settings->address, error);
 	if (code == CODE_OK && !join_token_read(options->operands[1], &settings->token))
 		code = error_set(error, CODE_INVALID,
-		                 "this is not a token; expected %d digits and letters from a to f, "
-		                 "as `failoverd init` prints them",
+		                 "this is not a join token; expected %d digits and letters from a "
+		                 "to f, as `failoverd init` prints them",
 		                 JOIN_TOKEN_TEXT_BYTES - 1);
 	if (code == CODE_OK)
 		code = value_identifier(option_text(options, &name_option) != NULL
@@ -109,7 +111,9 @@ static enum exit_code run_join(const struct options *options)
 	enum code code = prepare(options, &settings, &error);
 	joining.key = settings.self.key;
 	if (code == CODE_OK && uv_loop_init(&loop) != 0)
-		code = error_set(&error, CODE_SYSTEM, "cannot create an event loop");
+		code = error_set(&error, CODE_SYSTEM,
+		                 "cannot create an event loop: this host may be out of memory or "
+		                 "file descriptors");
 	if (code == CODE_OK) {
 		if (settings.self.is_witness && !option_is_set(options, &witness_option))
 			(void)puts("This host is installed as a witness, and joins as one");

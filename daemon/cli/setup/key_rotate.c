@@ -103,11 +103,11 @@ static enum exit_code ask_all(const struct options *options, const char *key, bo
 			              json_string(member, "error", "no answer"));
 		else if (lists(json_get(member, "document"), key) != is_wanted)
 			(void)fprintf(stderr,
-			              "failoverd: key: %s %s: send it the configuration, and "
-			              "repeat this command\n",
+			              "failoverd: key: member %s %s: send it the configuration, "
+			              "and repeat this command\n",
 			              name,
-			              is_wanted ? "does not know the new key"
-			                        : "still lists the old key");
+			              is_wanted ? "does not know the new key of this host"
+			                        : "still lists the old key of this host");
 		else
 			continue;
 		result = EXIT_REFUSED;
@@ -131,8 +131,9 @@ static enum code edit(const struct rotation *rotation, const char *from, const c
 	const char *at = code == CODE_OK ? strstr(before, from) : NULL;
 	if (code == CODE_OK && (at == NULL || strstr(at + 1, from) != NULL))
 		code = error_set(error, CODE_INVALID,
-		                 "%s: expected '%s' once; write '%s' in its place by hand", path,
-		                 from, to);
+		                 "cannot edit %s: expected the key '%s' once in it; write '%s' in "
+		                 "its place by hand",
+		                 path, from, to);
 	if (code == CODE_OK) {
 		buffer_add(&text, "%.*s%s%s", (int)(at - before), before, to, at + strlen(from));
 		code = text.has_failed
@@ -273,7 +274,9 @@ static enum exit_code end(const struct rotation *rotation)
 	if (result != EXIT_DONE)
 		return result;
 	if (remove(rotation->old) != 0) {
-		(void)error_set(&error, CODE_SYSTEM, "%s cannot be removed", rotation->old);
+		(void)error_set(&error, CODE_SYSTEM,
+		                "the old key file %s cannot be removed: delete it by hand",
+		                rotation->old);
 		return fail(&error);
 	}
 	(void)printf("Step 3 of 3: every member knows only the new key; the old one is removed.\n");
@@ -331,9 +334,10 @@ static enum exit_code take_all_steps(const struct options *options)
 static enum exit_code run_key_rotate(const struct options *options)
 {
 	if (options->key == options->handed_key) {
-		(void)fputs("failoverd: key: the service manager passes the key to the daemon: "
-		            "replace it there, as failoverd.ini(5) says under key\n",
-		            stderr);
+		(void)fputs(
+		    "failoverd: key: cannot rotate the key, because the service manager passes the "
+		    "key to the daemon: replace it there, as failoverd.ini(5) says under key\n",
+		    stderr);
 		return EXIT_REFUSED;
 	}
 	return pushes(options) ? take_all_steps(options) : take_step(options, &(bool){false});

@@ -16,7 +16,9 @@ static enum exit_code run_key_show(const struct options *options)
 	if (result == EXIT_DONE) {
 		key_format(&host->public, text);
 		if (printf("%s\n", text) < 0 || fflush(stdout) != 0)
-			result = command_fail(options, "the public key could not be printed");
+			result = command_fail(
+			    options,
+			    "the public key could not be printed: cannot write to standard output");
 	}
 	host_close(host);
 	return result;

@@ -27,7 +27,8 @@ static enum exit_code run_keygen(const struct options *options)
 	enum code code;
 
 	if (sodium_init() < 0)
-		return command_fail(options, "libsodium cannot be initialized: no random numbers?");
+		return command_fail(options, "cannot generate a key: the libsodium library cannot "
+		                             "be initialized, perhaps for lack of random numbers");
 	platform_no_core_dumps();
 	/* lock the key in memory where that is allowed */
 	(void)sodium_mlock(&secret, sizeof secret);
@@ -42,7 +43,9 @@ static enum exit_code run_keygen(const struct options *options)
 	key_format(&public, text);
 	(void)printf("%s\n", text);
 	if (fflush(stdout) != 0)
-		return command_fail(options, "the public key could not be printed");
+		return command_fail(
+		    options,
+		    "the public key could not be printed: cannot write to standard output");
 	(void)fprintf(stderr,
 	              "The secret key is in %s and never leaves this host. The line above is the "
 	              "public key:\nadd it to the section of this host, as `key = %s`, in the "

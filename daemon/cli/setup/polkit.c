@@ -63,8 +63,9 @@ static enum exit_code run_config_polkit(const struct options *options)
 	if (code == EXIT_DONE && print_units(&host->config) > 0) {
 		(void)printf("%s", END);
 	} else if (code == EXIT_DONE) {
-		(void)fprintf(stderr, "failoverd: no rule is needed: every service is started as "
-		                      "root\n");
+		(void)fprintf(
+		    stderr,
+		    "failoverd: no polkit rule is needed: every service is started as root\n");
 		code = EXIT_REFUSED;
 	}
 	host_close(host);

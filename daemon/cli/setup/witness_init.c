@@ -21,7 +21,9 @@ static const struct cli_option user_option = {
     .value = "NAME",
     .help = "account that accesses the store (failoverd-store)"};
 static const struct cli_option login_option = {
-    .name = "--login", .value = "NAME", .help = "Windows: user of the file server"};
+    .name = "--login",
+    .value = "NAME",
+    .help = "Windows: user name for logging in to the file server"};
 static const struct cli_option password_option = {
     .name = "--password-file", .value = "FILE", .help = "file with the password for --login"};
 
@@ -58,8 +60,8 @@ static enum exit_code take_login(const struct options *options, struct plan *pla
 	if (login == NULL && file == NULL)
 		return EXIT_DONE;
 	if (login == NULL || file == NULL || plan->name != NULL || !witness_is_unc(store))
-		return fail("--login and --password-file need each other, and a path such as "
-		            "\\\\server\\share");
+		return fail("--login and --password-file must be used together, and only with a "
+		            "path such as \\\\server\\share");
 	return parse_login(login, store->login, &error) == CODE_OK &&
 	               value_path(file, store->password_file, &error) == CODE_OK
 	           ? EXIT_DONE
@@ -90,8 +92,8 @@ static enum exit_code find_place(const struct options *options, struct plan *pla
 	if (result != EXIT_DONE)
 		return result;
 	if (!is_path && found == NO_MEMBER)
-		return fail("the configuration has no such passive witness; expected its name, "
-		            "or the absolute path of a directory");
+		return fail("the configuration has no such passive witness; expected the name of "
+		            "one, or the absolute path of a directory");
 	if (option_text(options, &option_cluster_name) != NULL)
 		(void)snprintf(config->cluster, sizeof config->cluster, "%s",
 		               option_text(options, &option_cluster_name));
@@ -127,25 +129,25 @@ static void print_section(const struct options *options, const struct plan *plan
 		if (option_text(options, &user_option) != NULL)
 			(void)printf("user = %s\n", option_text(options, &user_option));
 	}
-	(void)printf("\nRun this command on each other node, too: it keeps the identity, and tries "
-	             "the store from there.\n");
+	(void)printf("\n"
+	             "Run this command on each other node, too: it keeps the store's identity, and "
+	             "tests access to the store from there.\n");
 }
 
 static enum exit_code explain(const struct config_member *member, const struct error *error)
 {
 	(void)fail(error->text);
 	if (error->code == CODE_DENIED && witness_is_unc(&member->store))
-		(void)fprintf(
-		    stderr,
-		    "%s has to be able to change files there; see A FILE SHARE AS WITNESS "
-		    "in failoverd-cookbook(7)\n",
-		    member->store.login[0] != '\0'
-			? member->store.login
-			: "without a login, the account of this computer");
+		(void)fprintf(stderr,
+		              "%s has to be able to change files in the witness directory; see A "
+		              "FILE SHARE AS WITNESS in failoverd-cookbook(7)\n",
+		              member->store.login[0] != '\0'
+		                  ? member->store.login
+		                  : "without a login, the account of this computer");
 	else if (error->code == CODE_DENIED && member->type == WITNESS_DIRECTORY)
 		(void)fprintf(stderr,
-		              "user %s has to be able to write there; see A FILE SHARE AS WITNESS "
-		              "in failoverd-cookbook(7)\n",
+		              "user %s has to be able to write to the witness directory; see A "
+		              "FILE SHARE AS WITNESS in failoverd-cookbook(7)\n",
 		              member->user[0] != '\0' ? member->user : "failoverd");
 	return EXIT_REFUSED;
 }
@@ -161,7 +163,7 @@ static enum exit_code try_store(const struct config *config)
 	span_text(span_ms(took.usual.ns / 1000000 + 1), usual);
 	span_text(span_ms(took.longest.ns / 1000000 + 1), longest);
 	span_text(span_ms((took.longest.ns / 1000000 + 1) * LEASE_ANSWERS), lease);
-	(void)printf("Of two concurrent writes, one succeeds, in %d of %d trials.\n"
+	(void)printf("Test passed: of two concurrent writes, one succeeds, in %d of %d trials.\n"
 	             "Median write time %s, longest %s: enough for leases of %s and longer.\n",
 	             RACES, RACES, usual, longest, lease);
 	return EXIT_DONE;
@@ -189,13 +191,14 @@ static enum exit_code give_first_votes(const struct options *options, const stru
 	struct error error;
 
 	if (setup == NULL || setup->self == NO_MEMBER) {
-		(void)puts("Without the configuration and the key of this host, the witness votes "
-		           "when most of the members have run together for a minute.");
+		(void)puts(
+		    "This command ran without the configuration and key of a member, so the new "
+		    "witness votes only when most of the members have run together for a minute.");
 		return EXIT_DONE;
 	}
 	if (has_state(options, setup)) {
-		(void)puts("This cluster has run before: the witness votes when most of the "
-		           "members have run together for a minute.");
+		(void)puts("This cluster has run before, so the new witness votes only when most "
+		           "of the members have run together for a minute.");
 		return EXIT_DONE;
 	}
 	votes.mark.writer = setup->members[setup->self].id;
@@ -230,12 +233,11 @@ static bool leave_to_service(const struct config_store *store, enum exit_code *r
 static void warn_of_drive(const struct config_member *member)
 {
 	if (member->type == WITNESS_DIRECTORY && member->store.path[1] == ':')
-		(void)fprintf(
-		    stderr,
-		    "failoverd: witness init: warning: %s is on a drive, but other nodes cannot "
-		    "reach a local disk, and the service has no mapped drives: use a path such as "
-		    "\\\\server\\share\n",
-		    member->store.path);
+		(void)fprintf(stderr,
+		              "failoverd: witness init: warning: %s has a drive letter, but other "
+		              "nodes cannot reach a local disk, and the service has no mapped "
+		              "drives: use a path such as \\\\server\\share\n",
+		              member->store.path);
 }
 
 static enum exit_code check_mount(const struct config_member *member)
@@ -268,9 +270,10 @@ static enum exit_code prepare(const struct options *options, struct plan *plan)
 	if (code != CODE_OK)
 		return explain(member, &error);
 	if (configured[0] != '\0' && strcmp(member->store.id, configured) != 0)
-		result = fail("the store has a different identity from the configuration: another "
-		              "directory is mounted there, or it was emptied; if its votes "
-		              "are lost, remove `id` from its section and run this again");
+		result =
+		    fail("the witness store has a different identity from the `id` in the "
+		         "configuration: another directory is mounted there, or it was emptied; if "
+		         "its votes are lost, remove `id` from its section and run this again");
 	if (result == EXIT_DONE) {
 		(void)printf("%s stores the vote of a witness in cluster %s.\n",
 		             witness_place(&member->store), config->cluster);

@@ -117,8 +117,9 @@ def test_a_seed_says_what_it_does_and_every_member_shows_the_copies(pair):
 
     said = pair.must(w1, *example("seed db alpha --wait"))
     assert said.startswith(
-        "alpha: has no data: the role begins with none\n"
-        "beta: gets a copy from alpha; any data that it has is kept aside\n"
+        "alpha: has no data: the role begins with an empty data set\n"
+        "beta: gets a copy of the data from alpha; "
+        "any data that the node already has is kept aside\n"
     )
     assert "beta: in sync\n" in said and pair.role()["replication"]["in_sync"] == 2
     for member in alpha, beta, w1:
@@ -292,7 +293,7 @@ def test_a_role_is_stopped_before_it_is_renamed(pair):
     pair.must(alpha, "stop", "web")
     assert "without knowing which copies are in sync" in reload_says(alpha, REFUSED)
     plan = pair.reload(options=["--force"])
-    assert re.findall(r"role web: (\w+) has its newest data", plan) == ["alpha"]
+    assert re.findall(r"role web: node (\w+) has its newest data", plan) == ["alpha"]
     pair.must(alpha, "start", "shop")
     pair.shows(w1, "shop has no in-sync set, but data on alpha and beta", "status")
 
@@ -335,7 +336,7 @@ def test_a_reload_says_that_min_copies_will_stop_the_writes(pair):
     pair.becomes(beta, "stale")
     until(
         lambda: (
-            "web: accepts no writes until 2 copies get them; now 1 can"
+            "web: accepts no writes until 2 copies of its data receive them (min_copies); now 1 can"
             in reload_says(alpha, DONE, "--dry-run")
         ),
         "the warning",
@@ -593,7 +594,7 @@ def test_a_replica_is_rebuilt_on_request_and_the_primary_is_not(pair):
     failed = pair.w1.ask("rebuild", "web", "beta")
     assert failed.returncode == REFUSED and "rebuild failed: the disk is full" in failed.stderr
     pair.in_sync(pair.alpha)
-    assert "no node can take web over" in pair.must(pair.w1, *example("rebuild db beta"))
+    assert "no other node can take role web over" in pair.must(pair.w1, *example("rebuild db beta"))
     assert pair.copy(pair.beta)["state"] == "in-sync"
     assert pair.calls(pair.beta, "rebuild")[1:] == ["rebuild|command|alpha|"] * 2
 
@@ -606,7 +607,7 @@ def test_the_plan_of_a_reload_names_the_rebuild_that_it_aborts(pair):
     def plan(member):
         return member.command("reload", "--dry-run", *member.options()).stdout
 
-    until(lambda: "rebuild of the copy on this node is aborted" in plan(pair.beta), "it is named")
+    until(lambda: "aborts the rebuild of the data copy" in plan(pair.beta), "it is named")
     assert "aborted" not in plan(pair.alpha)
 
 

@@ -306,7 +306,7 @@ def test_no_edit_leaves_a_resource_down_that_was_up(hosts):
     said(alpha.ask("drain", "--keep-roles", "alpha"))
     web = "[role web]\nnodes = alpha, beta\nresources = app\n"
     for reason, *changes in (
-        ("role web would be stopped: no node can take it", RENAME),
+        ("role web would be stopped: no node can take the role", RENAME),
         ("`failoverd stop idle`", (web, ""), ("= nap", "= nap, app")),
         ("/no/such/program", (hosts.app, "/no/such/program")),
     ):

@@ -135,7 +135,7 @@ def test_an_invited_witness_has_a_vote(invite, tmp_path):
     out, _ = process.communicate(timeout=30)
     assert process.returncode == 0
     assert "w1 has joined from 127.0.0.1: witness at 127.0.73.2, with a vote" in out
-    assert "w1 gets its vote when it runs and every member has that file" in out
+    assert "w1 gets its vote when its daemon runs and every member has the new configuration" in out
     text = (tmp_path / "alpha/failoverd.ini").read_text()
     assert "[witness w1]" in text and "votes" not in text
 
@@ -228,13 +228,13 @@ def test_a_person_is_asked_for_the_rest_and_again_after_a_mistake(tmp_path):
             while text not in terminal.shown():
                 assert time.monotonic() < end, terminal.shown()
 
-        wait("Timing: lan, fast, ultra or wan [lan]:")
+        wait("Timing preset: lan, fast, ultra or wan [lan]:")
         terminal.press("soon", "Enter")
         wait("'soon' is not a timing")
         terminal.press("fast", "Enter")
         wait("or none:")
         terminal.press("10.0.0.100/24", "Enter")
-        wait("network interface")
+        wait("Network interface")
         terminal.press("eth7", "Enter")
         wait("[web]:")
         terminal.press("Enter")
@@ -298,7 +298,7 @@ def test_no_host_writes_a_file_before_a_person_has_confirmed_the_words(tmp_path,
 
 def test_what_is_no_token_is_told_before_anything_is_sent(tmp_path):
     result = failoverd("join", ADDRESS, "12345", *files(tmp_path))
-    assert result.code == USAGE and "this is not a token" in result.err
+    assert result.code == USAGE and "this is not a join token" in result.err
 
 
 @pytest.mark.parametrize("words", [["init", *FIRST], ["join", ADDRESS, "0" * 32]])

@@ -291,7 +291,7 @@ def test_a_rehearsal_takes_a_role_to_every_node_and_home(cluster):
     assert result.returncode == DONE, result
     assert re.fullmatch(
         r"alpha -> beta: [\d.]+ ms\nbeta -> alpha: [\d.]+ ms\n"
-        r"web runs on all of its nodes; longest outage [\d.]+ ms\n",
+        r"role web runs on all of its nodes; longest outage [\d.]+ ms\n",
         result.stdout,
     ), result.stdout
     assert cluster.alpha.ask("am-i", "web").returncode == DONE
@@ -345,7 +345,7 @@ def test_a_rehearsal_ends_when_somebody_else_moves_the_role(cluster):
         assert cluster.beta.ask("move", "web", "alpha", "--wait").returncode == DONE
         out, err = rehearsal.communicate(timeout=PATIENCE)
     assert (rehearsal.returncode, out) == (REFUSED, ""), (out, err)
-    assert "web: another operator moved it to alpha" in err
+    assert "web: the rehearsal stops, because another operator moved the role to alpha" in err
     assert cluster.w1.status()["roles"][0]["rehearsed"] is None
 
 
@@ -365,7 +365,9 @@ def test_a_disarmed_cluster_leaves_its_roles_where_they_are(cluster):
     assert "! web is down: it has no owner: the cluster is" in text, text
     for words in ["--for", "2h"], ["--end"]:
         result = cluster.beta.ask("maintenance", "--cluster", *words)
-        assert result.returncode == DONE and "learn of it later: alpha" in result.stdout, result
+        assert result.returncode == DONE and "learn of the change later: alpha" in result.stdout, (
+            result
+        )
     cluster.owned("beta")
     result = cluster.beta.ask("maintenance", "--cluster", "--reason", "ö" * 28)
     assert result.returncode == REFUSED and "has 56 bytes, and at most 55" in result.stderr
@@ -516,8 +518,8 @@ def test_an_unknown_name_fails_alike_in_every_command(cluster):
 def test_a_reason_that_is_too_long_is_refused_with_its_limit(cluster):
     alpha = cluster.start().owned("alpha").alpha
     for words, says in (
-        (["maintenance", "web"], "the reason has 200 bytes, and at most 127"),
-        (["maintenance", "--cluster"], "the reason has 200 bytes, and at most 55"),
+        (["maintenance", "web"], "the --reason text has 200 bytes, and at most 127"),
+        (["maintenance", "--cluster"], "the --reason text has 200 bytes, and at most 55"),
         (["force-quorum", "--voters", "alpha"], "reason"),
     ):
         result = alpha.ask(*words, "--reason", "x" * 200)

@@ -26,7 +26,7 @@ def test_a_drained_node_gives_up_its_roles_and_gets_them_back(cluster):
         "web: stays: no other node can acquire it; see `failoverd status web`\n",
     )
     result = cluster.beta.ask("drain", "beta", "alpha", "--dry-run")
-    assert result.returncode == REFUSED and "the target cannot acquire it" in result.stdout
+    assert result.returncode == REFUSED and "the target node cannot acquire it" in result.stdout
     result = cluster.beta.ask("drain", "alpha", "--dry-run")
     assert (result.returncode, result.stdout) == (DONE, "alpha owns no role\n")
     result = cluster.beta.ask("drain", "alpah", "--dry-run")

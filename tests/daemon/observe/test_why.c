@@ -100,8 +100,9 @@ static const struct story {
 	.lines = {UP_ON_ALPHA, "5000 alpha process-paused 0 :not scheduled for 3000 ms",
                   "5000 alpha lease-over 1 silent_ms=3000"},
 	.question = {.is_running = true},
-	.cause = "web has no owner that alpha knows of: alpha was frozen: not scheduled for "
-		 "3000 ms",
+	.cause =
+	    "web has no owner, as far as member alpha knows: alpha was frozen: not scheduled for "
+	    "3000 ms",
 	.outage = "",
     },
     {
@@ -169,9 +170,9 @@ static const struct story {
 	.lines = {SEEN_ON_BETA, "5000 alpha member-lost 0 peer=beta silent_ms=200",
                   "5001 alpha quorum-lost 0",
                   "9000 alpha unowned 1 reason=no-quorum :web: no owner: no quorum"},
-	.cause =
-	    "web has no owner that alpha knows of: beta fell silent, and has not been heard since: "
-	    "it is powered off, hung or cut off; alpha cannot acquire the role: no quorum",
+	.cause = "web has no owner, as far as member alpha knows: beta fell silent, and has not "
+		 "been heard since: it is powered off, hung or cut off; "
+		 "alpha cannot acquire the role: no quorum",
     },
     {
 	.lines = {SEEN_ON_BETA, "5001 alpha quorum-lost 0", "9000 alpha unowned 1 reason=no-quorum",
@@ -212,8 +213,8 @@ static const struct story {
 	.lines = {UP_ON_ALPHA,
                   "5700 alpha interrupted 1 reason=failed silent_ms=300 interval_ms=100",
                   "5720 alpha restored 1"},
-	.outage = "web was down for 270 ms, give or take 50 ms: from a failure between two checks "
-		  "on alpha until it was up on alpha.",
+	.outage = "web was down for 270 ms, give or take 50 ms: from a resource failure between "
+		  "two health checks on alpha until it was up on alpha.",
     },
     {
 	.lines = {UP_ON_ALPHA, "1000 alpha process-paused 0",
@@ -261,7 +262,7 @@ static const struct story {
 	.cause = "web went from alpha to beta: it failed on alpha: resource app: exited",
 	.outage = "web was down for 78.0 s: from the first resource that stopped on alpha until it "
 		  "was up on beta.",
-	.attempts = "3 attempts to start it failed: db on beta (2 times), app on alpha.",
+	.attempts = "3 attempts to start the role failed: db on beta (2 times), app on alpha.",
 	.more = "",
     },
     {
@@ -275,7 +276,7 @@ static const struct story {
                   "5310 alpha resource-failed 1 role=api resource=other failure=1",
                   "5320 beta resource-failed 1 role=job resource=db failure=7",
                   "5500 alpha restored 1"},
-	.attempts = "2 attempts to start it failed: db on alpha (2 times).",
+	.attempts = "2 attempts to start the role failed: db on alpha (2 times).",
     },
     {
 	/* The end of its grace period is no attempt to start it. */

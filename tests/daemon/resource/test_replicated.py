@@ -521,7 +521,7 @@ def test_a_push_reaches_the_primary_only_when_the_replica_runs_with_the_file(pai
     push = pair.write("param.v = bad\n").push(getattr(pair, name))
     assert push.returncode == REFUSED, push
     assert "demote" not in pair.verbs(alpha), push
-    assert "role web: the copy on beta is broken" in push.stderr, push
+    assert "role web: the data copy on beta is broken" in push.stderr, push
     assert "the members use the previous configuration" in push.stderr, push
     pair.in_sync(alpha)
 
@@ -545,7 +545,7 @@ def test_a_push_is_taken_back_if_the_replica_no_longer_reaches_its_primary(pair)
     pair.fault(beta, "follow", 'test "$FAILOVERD_PARAM_v" != bad || { echo no route; exit 1; }')
     push = pair.write("param.v = bad\n").push(alpha, "--timeout", "8s")
     assert push.returncode == REFUSED, push
-    assert "the copy on beta does not reach its primary" in push.stderr, push
+    assert "the replica on beta does not reach its primary" in push.stderr, push
     assert "the members use the previous configuration" in push.stderr, push
     pair.in_sync(alpha)
 
@@ -576,7 +576,7 @@ def test_a_push_that_is_repeated_still_waits_for_the_replica(pair):
     assert beta.command("reload", *beta.options()).returncode == DONE
     until(lambda: pair.copy(beta).get("state") == "broken", "beta does not start")
     push = pair.push(alpha)
-    assert "role web: the copy on beta is broken" in push.stderr, push
+    assert "role web: the data copy on beta is broken" in push.stderr, push
     assert "demote" not in pair.verbs(alpha), push
 
 
@@ -644,7 +644,7 @@ def test_a_reload_demands_no_seed_of_a_role_that_may_have_had_one(pair):
     pair.must(pair.w1, "stop", "web")
     config.write_text(config.read_text().replace("[role web]", "[role www]"))
     pair.reload(options=["--force"])
-    assert "unless it was seeded under this name before" in pair.write().reload()
+    assert "unless a role of this name was seeded before" in pair.write().reload()
     pair.must(pair.w1, "start", "web")
     pair.in_sync(pair.alpha)
 
