@@ -18,7 +18,8 @@ static const char *obstacle_of_follower(const cJSON *status, const cJSON *role, 
 	const char *why = obstacle(status, leader, view_node(leader, self));
 
 	if (why == NULL && json_equals(leader, "next", self) && !json_equals(role, "next", self))
-		return "the role could not run here together with the role that it follows";
+		return "the role could not run on this host together with the role named in its "
+		       "`with` key";
 	return why;
 }
 
@@ -29,7 +30,7 @@ static const char *obstacle(const cJSON *status, const cJSON *role, const cJSON 
 	const char *no_takeover = json_string(node, "no_takeover", NULL);
 
 	if (node == NULL)
-		return "the role does not list this host";
+		return "this host is not among the nodes of the role";
 	if (json_equals(role, "owner", json_string(node, "member", "?")))
 		return json_equals(role, "phase", "up")
 		           ? NULL
@@ -58,7 +59,7 @@ static const char *delay(const struct options *options, const cJSON *status, con
 	if (request.members == NULL || json_equals(status, "self", request.members))
 		return NULL;
 	if (client_fetch(options, &request, forecast) != EXIT_DONE)
-		return "the daemon gave no forecast of the takeover";
+		return "the daemon did not answer when asked what a takeover would do";
 	role = json_named(json_get(*forecast, "roles"), json_string(role, "name", ""));
 	return json_double(role, "wait_ms") > 0 ? json_string(role, "reason", "it would wait")
 	                                        : NULL;

@@ -39,7 +39,8 @@ static void print_followers(const struct options *options, const char *leader)
 	{
 		if (json_string(role, "owner", NULL) != NULL &&
 		    procedure_follows(json_get(status, "roles"), role, leader))
-			(void)printf("%s: stops: it follows %s\n", json_string(role, "name", "?"),
+			(void)printf("%s: stops too, because it must run with role %s\n",
+			             json_string(role, "name", "?"),
 			             json_string(role, "with", "?"));
 	}
 	(void)fflush(stdout);

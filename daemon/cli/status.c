@@ -18,10 +18,10 @@
 #include "daemon/io/wait.h"
 #include "daemon/observe/status/status.h"
 
-static const struct cli_option watch_option = {.name = "--watch",
-                                               .help = "follow the changes until interrupted"};
+static const struct cli_option watch_option = {
+    .name = "--watch", .help = "keep showing the status as it changes, until interrupted"};
 static const struct cli_option accept_degraded_option = {
-    .name = "--accept-degraded", .help = "with --wait: the cluster may be degraded"};
+    .name = "--accept-degraded", .help = "with --wait: succeed even if the cluster is degraded"};
 
 /* --- a witness of many clusters: a line for each, worst first, or one cluster in detail */
 
@@ -220,7 +220,8 @@ static enum exit_code wait_and_show(const struct options *options)
 		(void)fflush(stdout);
 		(void)command_fail(options, "%s; see --timeout",
 		                   result == EXIT_DEGRADED && !status_is_settled(status)
-		                       ? "not every reachable member votes as configured yet"
+		                       ? "the voters have not settled in time: a reachable member "
+		                         "does not yet vote as configured"
 		                       : "the cluster has not become healthy in time");
 	}
 	cJSON_Delete(status);

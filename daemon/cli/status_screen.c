@@ -315,6 +315,8 @@ cJSON *status_screen_run(const struct options *options)
 	(void)fputs(LEAVE, stdout);
 	(void)fflush(stdout);
 	if (!screen->is_over)
-		(void)fprintf(stderr, "failoverd: status: the terminal cannot be used\n");
+		(void)fprintf(
+		    stderr,
+		    "failoverd: status: cannot set up the terminal for the full-screen view\n");
 	return screen->status;
 }

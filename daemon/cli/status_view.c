@@ -251,7 +251,7 @@ enum {
 static const char *rank_of(const cJSON *role, const cJSON *node, bool is_later, bool is_quarantined)
 {
 	if (json_equals(role, "next", json_string(node, "member", NULL)))
-		return ", would acquire it next";
+		return ", would acquire the role next";
 	if (!json_is(node, "ready") || json_string(node, "no_takeover", NULL) != NULL ||
 	    json_double(node, "failures") > 0)
 		return "";
@@ -260,11 +260,12 @@ static const char *rank_of(const cJSON *role, const cJSON *node, bool is_later, 
 	if (is_quarantined)
 		return ", but only as a last resort";
 	if (cJSON_IsNull(json_get(node, "penalty")))
-		return ", but its probes have no result yet";
+		return ", but its ranking probes have no result yet";
 	if (json_double(node, "penalty") >
 	    json_double(view_node(role, json_string(role, "next", "")), "penalty"))
-		return ", but ranked lower for that penalty";
-	return is_later ? ", but listed later" : ", but ranked lower because of another role";
+		return ", but ranked lower because of its penalty for failing probes";
+	return is_later ? ", but comes later in the role's list of nodes"
+	                : ", but ranked lower because of another role";
 }
 
 static void print_node(const cJSON *status, const cJSON *role, const cJSON *node, bool is_later,
@@ -291,7 +292,7 @@ static void print_node(const cJSON *status, const cJSON *role, const cJSON *node
 	(void)snprintf(text, sizeof text, "%s%s%s%s%s%s%s%s",
 	               owns         ? "owner"
 	               : takes_over ? "ready"
-	               : ready      ? "ready for a move only"
+	               : ready      ? "ready for a planned move, but not for a failover"
 	                            : "not ready: ",
 	               owns || ready ? "" : json_string(node, "reason", "?"),
 	               detail[0] != '\0' ? " (" : "", detail, detail[0] != '\0' ? ")" : "", failed,
@@ -309,7 +310,8 @@ static void print_nodes(const cJSON *status, const cJSON *role, const struct pai
 	const cJSON *node;
 	bool is_later = false;
 
-	paint_text(paint, "\nnodes, as the role lists them\n");
+	paint_text(paint, "\n"
+	                  "nodes, in the order in which the role lists them\n");
 	cJSON_ArrayForEach(node, json_get(role, "nodes"))
 	{
 		print_node(status, role, node, is_later, paint);
@@ -503,18 +505,18 @@ static void print_role(const cJSON *status, const cJSON *role, const struct pain
 	print_addresses(role, paint);
 	if (strcmp(json_string(role, "claim", "none"), "none") != 0) {
 		view_ms(json_get(role, "lease_left_ms"), span);
-		paint_text(paint, "claim of this node: %s, lease %s left\n",
+		paint_text(paint, "this node's claim on the role: %s, lease %s left\n",
 		           json_string(role, "claim", "?"), span);
 	}
 	view_ms(json_get(vote, "promised_ms"), span);
 	if (cJSON_IsString(json_get(vote, "holder")))
-		paint_text(paint, "vote of this member: %s, for another %s\n",
+		paint_text(paint, "vote of this member: promised to node %s for another %s\n",
 		           json_string(vote, "holder", "?"), span);
 	else
-		paint_text(paint, "vote of this member: free\n");
+		paint_text(paint, "vote of this member: free, not promised to any node\n");
 	if (cJSON_IsNumber(json_get(role, "retry_in_ms"))) {
 		view_ms(json_get(role, "retry_in_ms"), span);
-		paint_text(paint, "next attempt on this node in %s\n", span);
+		paint_text(paint, "this node tries the role again in %s\n", span);
 	}
 	if (may_own(status, role))
 		print_kernel(json_get(role, "kernel"), paint);
@@ -527,7 +529,10 @@ static void print_role(const cJSON *status, const cJSON *role, const struct pain
 	print_resources(status, json_string(role, "name", "?"), paint);
 	if (cJSON_GetArraySize(json_get(role, "resources")) > 0 &&
 	    !json_equals(role, "owner", json_string(status, "self", ""))) {
-		paint_text(paint, "\nresources on %s, as it reports\n  ",
+		paint_text(paint,
+		           "\n"
+		           "resources on %s, as reported by that node\n"
+		           "  ",
 		           json_string(role, "owner", "?"));
 		print_reported(json_get(role, "resources"), "TYPE", "type", paint);
 	}
@@ -585,7 +590,8 @@ static void print_watchdog(const cJSON *watchdog, const struct paint *paint)
 	if (cJSON_IsString(json_get(watchdog, "error")))
 		paint_text(paint, ", cannot be used: %s", json_string(watchdog, "error", ""));
 	else if (cJSON_IsString(json_get(watchdog, "device")))
-		paint_text(paint, ", %s (%s) with %s, %s", json_string(watchdog, "device", "?"),
+		paint_text(paint, ", %s (%s) with a timeout of %s, %s",
+		           json_string(watchdog, "device", "?"),
 		           json_string(watchdog, "identity", "?"), timeout,
 		           armed ? "armed, fed " : "not armed: no role is owned here");
 	paint_text(paint, "%s%s\n", armed ? fed : "", armed ? " ago" : "");
@@ -607,7 +613,7 @@ static void print_self(const cJSON *status, const struct paint *paint)
 		           json_string(escalation, "last_why", ""));
 	paint_text(paint, "\npauses          %.0f", json_double(pauses, "count"));
 	if (json_double(pauses, "count") > 0)
-		paint_text(paint, ", the last %s, the longest %s", last, longest);
+		paint_text(paint, ", the last one lasted %s, the longest %s", last, longest);
 	paint_text(paint, "\n");
 }
 
@@ -624,11 +630,12 @@ static void print_store(const cJSON *store, const struct paint *paint)
 	           json_string(store, "type", "?"), json_string(store, "path", "?"),
 	           json_string(store, "health", "?"), took, took_99);
 	cJSON_ArrayForEach(role, json_get(store, "holders"))
-	    paint_text(paint, "%s: its vote is given to %s\n", role->string,
+	    paint_text(paint, "role %s: this witness has given its vote to node %s\n", role->string,
 	               cJSON_IsString(role) ? role->valuestring : "?");
-	cJSON_ArrayForEach(role, json_get(store, "needed_by"))
-	    paint_text(paint, "%s is owned here with the witness's vote: too few members answer\n",
-	               cJSON_GetStringValue(role));
+	cJSON_ArrayForEach(role, json_get(store, "needed_by")) paint_text(
+	    paint,
+	    "this node needs the witness's vote to keep role %s: too few other members answer\n",
+	    cJSON_GetStringValue(role));
 }
 
 static void print_member_detail(const cJSON *status, const cJSON *member, const struct paint *paint)

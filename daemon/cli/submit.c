@@ -241,7 +241,9 @@ static enum exit_code await_goal(struct phases *phases, enum submit_goal goal)
 		examine(phases);
 		progress = measure(phases, goal);
 		if (goal == GOAL_DOWN && progress.stuck != NULL)
-			return command_fail(options, "%s may still run; see `failoverd status %s`",
+			return command_fail(options,
+			                    "role %s may still run: a node could not confirm that "
+			                    "it has stopped; see `failoverd status %s`",
 			                    progress.stuck, progress.stuck);
 		if (progress.is_reached && progress.are_followers_there)
 			return EXIT_DONE;

@@ -41,7 +41,7 @@ const struct cli_option web_console = {.name = "--console",
 const struct cli_option web_open = {.name = "--open", .help = "open the console in the browser"};
 const struct cli_option web_idle = {.name = "--idle",
                                     .value = "TIME",
-                                    .help = "end the console when it is not used for this time",
+                                    .help = "exit the console after it has been idle for this long",
                                     .fallback = "15m",
                                     .check = option_check_limit};
 

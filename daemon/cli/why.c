@@ -167,7 +167,7 @@ static enum exit_code list_all(const struct options *options, struct inquiry *in
 	if (cJSON_GetArraySize(json_get(document, "outages")) == 0)
 		paint_text(&paint, "the journals show no outage\n");
 	if (json_double(document, "omitted") > 0)
-		paint_text(&paint, "and %.0f older ones: see `failoverd why ROLE --at TIME`\n",
+		paint_text(&paint, "and %.0f older outages: see `failoverd why ROLE --at TIME`\n",
 		           json_double(document, "omitted"));
 	cJSON_Delete(document);
 	return EXIT_DONE;

@@ -96,7 +96,8 @@ static void write_omitted(struct command_log *commands)
 	struct journal_entry entry = {.level = LEVEL_WARNING, .event = "commands-omitted"};
 	if (commands->omitted == 0)
 		return;
-	(void)snprintf(entry.text, sizeof entry.text, "refused commands that are not listed: %lld",
+	(void)snprintf(entry.text, sizeof entry.text,
+	               "%lld more refused commands were left out of the journal",
 	               (long long)commands->omitted);
 	commands->omitted = 0;
 	journal_write(commands->journal, &entry);

@@ -155,7 +155,8 @@ static void drop_for_error(struct control_client *client, int error)
 	if (!has_left && error != control->logged_error) {
 		control->logged_error = error;
 		log_write(control->hooks.log, LEVEL_WARNING,
-		          "a connection on the control socket failed: %s", uv_strerror(error));
+		          "a connection on the control socket failed and was closed: %s",
+		          uv_strerror(error));
 	}
 	control_drop(client);
 }

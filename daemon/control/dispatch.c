@@ -68,7 +68,8 @@ static enum code resolve_resource(const struct status_sources *from, const char 
 		                 name);
 	if (other != NO_MEMBER && chosen != setup->self)
 		return error_set(error, CODE_INVALID,
-		                 "%s runs on %s and on %s; run this on the node that you mean",
+		                 "resource %s runs on both %s and %s; run this command on the node "
+		                 "that you mean",
 		                 name, setup->members[chosen].name, setup->members[other].name);
 	return CODE_OK;
 }
@@ -498,11 +499,12 @@ static void take_line(void *context, struct control_client *client, const char *
 		            config->group[0] != '\0' ? ", or as a member of the group " : "",
 		            config->group);
 	else if (request.is_dry_run && ((route->needs & HAS_DRY_RUN) == 0 || request.reloads))
-		call_refuse(&call, "this form of %s has no dry run", route->name);
+		call_refuse(&call, "this form of the %s command does not support --dry-run",
+		            route->name);
 	else if ((route->needs & NEEDS_ROLE) != 0 && request.role[0] == '\0')
-		call_refuse(&call, "%s needs a \"role\"", route->name);
+		call_refuse(&call, "the %s request needs a \"role\"", route->name);
 	else if ((route->needs & NEEDS_NODE) != 0 && request.node[0] == '\0')
-		call_refuse(&call, "%s needs a \"node\"", route->name);
+		call_refuse(&call, "the %s request needs a \"node\"", route->name);
 	else if (route->handle != NULL)
 		route->handle(&call);
 	else if (route->keep != NULL)

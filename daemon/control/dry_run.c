@@ -92,7 +92,7 @@ static void say_place(const struct dry_run *run, const struct forecast *after, u
 		json_sentence(run->lines, "%s would move from %s to %s.", name,
 		              node_name(run, role->owner), node_name(run, role->next));
 	if (!role->is_uncertain && role->wait.ns > 0)
-		json_sentence(run->lines, "%s would first wait for %s, for up to %s.", name,
+		json_sentence(run->lines, "%s would first wait for role %s, for up to %s.", name,
 		              role_name(run, role->constraint.role), span_string(role->wait).text);
 }
 
@@ -148,16 +148,18 @@ static void say_stop(const struct dry_run *run, uint8_t role)
 		const struct role_view view = view_of(run, r);
 
 		if (r != role && set_has(family, r) && view.owner != NO_MEMBER)
-			json_sentence(run->lines, "%s would stop on %s: it follows %s.",
+			json_sentence(run->lines,
+			              "%s would stop on %s, because it must run with role %s.",
 			              role_name(run, r), node_name(run, view.owner),
 			              role_name(run, view.leader));
 		if (set_has(family, r) && view.in_maintenance)
 			json_sentence(run->lines, "The maintenance of %s would end.",
 			              role_name(run, r));
 		if (read_only_source(run->setup, r) == role && view.owner != NO_MEMBER)
-			json_sentence(run->lines,
-			              "%s may stop, too: it needs a current copy of %s.",
-			              role_name(run, r), role_name(run, role));
+			json_sentence(
+			    run->lines,
+			    "%s may stop, too: it needs a current replica of the data of role %s.",
+			    role_name(run, r), role_name(run, role));
 	}
 	dry_run_stopped_resources(run, role, owner);
 	compare_begin(run, &both);
@@ -218,8 +220,8 @@ static void say_failback(const struct dry_run *run, struct forecast *forecast, u
 		json_sentence(run->lines, "%s would stay on %s: %s.", name, here,
 		              reason_of(&moved, can_move ? harmed : role, text));
 	} else if (harmed != ROLES_MAX) {
-		json_sentence(run->lines, "%s would stay on %s: its move would stop %s.", name,
-		              here, role_name(run, harmed));
+		json_sentence(run->lines, "%s would stay on %s: moving it would stop role %s.",
+		              name, here, role_name(run, harmed));
 	} else {
 		*forecast = moved;
 		for (uint8_t i = 0; i < run->setup->role_count; i++) {
@@ -275,19 +277,21 @@ static void say_forgotten(const struct dry_run *run, uint8_t role, uint8_t node)
 
 	if (standing.failures > 0)
 		json_sentence(run->lines,
-		              "%s would forget %u failure%s of %s, and retry without delay.", where,
-		              standing.failures, standing.failures == 1 ? "" : "s", name);
+		              "Node %s would forget %u failure%s of role %s, and retry the role "
+		              "without delay.",
+		              where, standing.failures, standing.failures == 1 ? "" : "s", name);
 	else if (standing.unfit == UNFIT_FAILED || standing.unfit == UNFIT_LEASE)
-		json_sentence(run->lines, "%s would retry %s without delay.", where, name);
+		json_sentence(run->lines, "Node %s would retry role %s without delay.", where,
+		              name);
 	if (quarantine_left(run->member, node, run->now).ns > 0)
-		json_sentence(run->lines, "The quarantine of %s would end, for all roles.", where);
+		json_sentence(run->lines, "The quarantine of node %s would end, for all roles.",
+		              where);
 	if (member_view_copies(run->member, role, run->now, &copies) &&
 	    copies_find(&copies, node) != NULL && copies_find(&copies, node)->has_kept)
-		json_sentence(
-		    run->lines,
-		    "%s would no longer report the data of %s that it has kept aside, which "
-		    "may contain acknowledged writes.",
-		    where, name);
+		json_sentence(run->lines,
+		              "Node %s would no longer warn about the old data of role %s that it "
+		              "has kept aside, which may contain acknowledged writes.",
+		              where, name);
 	dry_run_retried_resources(run, role, node);
 }
 
@@ -297,11 +301,10 @@ static void say_clear(const struct dry_run *run, uint8_t role, uint8_t node)
 	struct comparison both;
 
 	if (member_may_still_run(run->member, role, node, run->now))
-		json_sentence(
-		    run->lines,
-		    "%s may still run on %s. This would confirm that it is down there: if "
-		    "it is not, it may then run twice.",
-		    name, where);
+		json_sentence(run->lines,
+		              "%s may still run on %s. This command would declare the role down "
+		              "there: if it is not, it may then run on two nodes.",
+		              name, where);
 	if (role < run->setup->role_count && setup_role_lists(&run->setup->roles[role], node)) {
 		say_forgotten(run, role, node);
 		compare_begin(run, &both);
@@ -383,7 +386,7 @@ static bool refuse_unreachable(const struct dry_run *run, const struct answer_ab
 	if (about->kind == REQUEST_RESUME || about->kind == REQUEST_CLEAR) {
 		if (is_reached(run, about->target))
 			return false;
-		call_refuse(run->call, "%s is unreachable, so it would not answer",
+		call_refuse(run->call, "node %s is unreachable, so it would not answer the command",
 		            node_name(run, about->target));
 		return true;
 	}
@@ -392,7 +395,8 @@ static bool refuse_unreachable(const struct dry_run *run, const struct answer_ab
 	for (uint8_t i = 0; i < role->node_count; i++)
 		if (is_reached(run, role->nodes[i]))
 			return false;
-	call_refuse(run->call, "no node of %s is reachable, so none would answer", role->name);
+	call_refuse(run->call, "no node of role %s is reachable, so none would answer the command",
+	            role->name);
 	return true;
 }
 
@@ -431,14 +435,16 @@ static void say_maintenance(const struct dry_run *run, uint8_t role, uint8_t own
 		    name, name, where);
 	else
 		json_sentence(run->lines,
-		              "If %s fails, it would not be restarted, and %s would stay on %s.",
+		              "If resource %s fails, it would not be restarted, and role %s would "
+		              "stay on %s.",
 		              run->call->request->role, name, where);
 	for (uint8_t r = role; is_role && (r = scheduler_leader(run->setup, r)) != ROLES_MAX;)
-		json_sentence(run->lines, "%s would not move either: %s follows it.",
+		json_sentence(run->lines,
+		              "Role %s would not move either, because role %s must run with it.",
 		              role_name(run, r), name);
 	dry_run_maintained_resources(run, role, owner);
-	json_sentence(run->lines, "The loss of %s would still count as a failure of %s.", where,
-	              name);
+	json_sentence(run->lines, "The loss of node %s would still count as a failure of role %s.",
+	              where, name);
 }
 
 void dry_run_maintenance(const struct call *call)
@@ -477,9 +483,8 @@ void dry_run_disarm(const struct call *call)
 
 	member_view(run.member, run.now, &self);
 	if (strcmp(call->request->action, "disarm") == 0) {
-		json_sentence(run.lines,
-		              "No role would fail over, whatever fails, and no node would "
-		              "be fenced.");
+		json_sentence(run.lines, "During cluster maintenance no role would fail over, "
+		                         "whatever fails, and no node would be fenced.");
 		for (uint8_t r = 0; r < run.setup->role_count; r++)
 			if (view_of(&run, r).owner != NO_MEMBER)
 				json_sentence(run.lines, "%s would stay down if %s is lost.",

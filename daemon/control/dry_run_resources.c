@@ -172,11 +172,13 @@ static void say_restart(const struct dry_run *run, const struct table *table, ui
 		if (!instance_set_has(restarted, i) && config->resources[i].turn == 0)
 			json_sentence(run->lines, "The resource %s would keep running: %s.",
 			              config->resources[i].name,
-			              config->resources[i].everywhere ? "it runs on every node"
-			                                              : "another role uses it");
+			              config->resources[i].everywhere
+			                  ? "it is configured to run on every node"
+			                  : "another role also uses the resource");
 	}
 	for (; disturbed != 0; disturbed &= disturbed - 1)
-		json_sentence(run->lines, "%s would be interrupted.", first_of(run, disturbed));
+		json_sentence(run->lines, "Role %s would be interrupted by the restart.",
+		              first_of(run, disturbed));
 	json_sentence(run->lines,
 	              "If a critical resource does not start again, its role may move.");
 }
@@ -200,8 +202,10 @@ bool dry_run_restarted_resources(const struct dry_run *run, uint8_t role, uint8_
 		restarts_any = instance_sets_meet(&restarted, &restarted);
 		say_restart(run, &table, role, &restarted);
 	} else {
-		json_sentence(run->lines, "It is not known here what would restart on %s.",
-		              run->setup->members[owner].name);
+		json_sentence(
+		    run->lines,
+		    "This member cannot work out which resources would restart on node %s.",
+		    run->setup->members[owner].name);
 	}
 	table_close(&table);
 	free(config);
@@ -235,16 +239,19 @@ static void say_end(const struct dry_run *run, uint8_t role, uint8_t owner, stru
 	member_view_role(run->member, role, run->now, &view);
 	if (scopes.is_role ? view.maintenance_left.ns == 0 : !view.in_maintenance) {
 		json_sentence(run->lines, "%s %s.", name,
-		              view.in_maintenance ? "has no maintenance of its own"
+		              view.in_maintenance ? "is not itself in maintenance"
 		                                  : "is not in maintenance");
 		return;
 	}
 	if (!scopes.is_role && view.maintenance_left.ns > 0) {
-		json_sentence(run->lines, "The maintenance of %s would still cover %s.",
-		              run->setup->roles[role].name, name);
+		json_sentence(
+		    run->lines,
+		    "Role %s would still be in maintenance, which also covers resource %s.",
+		    run->setup->roles[role].name, name);
 		return;
 	}
-	json_sentence(run->lines, "Failures of %s would count again.", name);
+	json_sentence(run->lines,
+	              "Maintenance would end, and failures of %s would be acted on again.", name);
 	for (uint8_t l = 0; l < config->roles[role].resource_count; l++) {
 		const uint8_t i = config->roles[role].resources[l];
 
@@ -271,7 +278,9 @@ void dry_run_maintained_resources(const struct dry_run *run, uint8_t role, uint8
 		const uint8_t i = config->roles[role].resources[l];
 
 		for (uint64_t left = roles_listing(config, i) & others; left != 0; left &= left - 1)
-			json_sentence(run->lines, "Failures of %s would be ignored for %s, too.",
-			              config->resources[i].name, first_of(run, left));
+			json_sentence(
+			    run->lines,
+			    "Failures of the shared resource %s would be ignored for role %s, too.",
+			    config->resources[i].name, first_of(run, left));
 	}
 }

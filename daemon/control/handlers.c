@@ -79,7 +79,7 @@ uint8_t call_node(const struct call *call)
 		if (setup->members[i].is_node ||
 		    (!setup->members[i].is_passive && strcmp(call->request->action, "clear") == 0))
 			return i;
-		call_refuse(call, "%s is a witness, which only votes", name);
+		call_refuse(call, "%s is a witness, which only votes and runs no roles", name);
 		return NO_MEMBER;
 	}
 	(void)snprintf(text, sizeof text, "unknown node %s; the nodes are", name);
@@ -119,7 +119,7 @@ uint16_t call_members(const struct call *call)
 		list += length + (list[length] == ',');
 	}
 	if (found == 0)
-		control_refuse(call->client, "there are no \"members\" in the request");
+		control_refuse(call->client, "the request names no \"members\"");
 	return found;
 }
 
@@ -250,16 +250,16 @@ static const char *const refusals[FORCE_VERDICTS] = {
     [FORCE_NOT_NODE] = "run force-quorum on a node that has a vote in the configuration",
     [FORCE_WITHOUT_SELF] = "run force-quorum on one of the new voters",
     [FORCE_HAS_QUORUM] = "there is a quorum: change `votes` in the configuration instead",
-    [FORCE_PASSIVE] = "is a passive witness, which cannot be forced; it gets its vote back later",
-    [FORCE_UNREACHABLE] = "is not reachable: name only reachable members",
+    [FORCE_PASSIVE] = "is a passive witness: leave it out of --voters; it gets its vote back later",
+    [FORCE_UNREACHABLE] = "is not reachable: name only reachable members in --voters",
 };
 
 static const char *const risks[FORCE_RISKS] = {
     [RISK_NONE] = "",
-    [RISK_MAJORITY] = "the others may be a majority, or hold a role without one",
-    [RISK_UNSETTLED] = "the others may be a majority of the voters before the last change",
-    [RISK_PENDING] = "knows of a change of the voters after which the others may be a majority",
-    [RISK_FORGOTTEN] = "has no state, or has lost it",
+    [RISK_MAJORITY] = "the members left out may be a majority, or hold a role without one",
+    [RISK_UNSETTLED] = "the members left out may be a majority of the previous set of voters",
+    [RISK_PENDING] = "knows of a change of voters that may give a majority to those left out",
+    [RISK_FORGOTTEN] = "has no saved voting state, or has lost it",
 };
 
 static void describe_member(const struct setup *setup, uint8_t who, const char *text,
@@ -301,7 +301,7 @@ static bool make_reason(struct control_client *client, const char *given,
 		memcpy(reason + used, given, strlen(given) + 1);
 		return true;
 	}
-	(void)snprintf(text, sizeof text, "the reason has %zu bytes; expected 1 to %zu",
+	(void)snprintf(text, sizeof text, "--reason has %zu bytes; expected 1 to %zu",
 	               strlen(given), FORCE_REASON_BYTES - 1 - used);
 	control_refuse(client, text);
 	return false;
@@ -389,15 +389,14 @@ void handle_force_quorum(const struct call *call)
 	if (event.as.force.voters == 0 || !make_reason(call->client, call->request->reason, reason))
 		return;
 	if (plan.verdict == FORCE_IF_OFF && !call->request->others_are_off) {
-		control_refuse(
-		    call->client,
-		    "forcing this quorum is safe only if the others are off: --others-are-off");
+		control_refuse(call->client, "forcing this quorum is safe only if the other "
+		                             "members are off; if they are, add --others-are-off");
 		return;
 	}
 	member_view_membership(call->daemon->member, platform_now(), &view);
 	json = cJSON_CreateObject();
 	(void)cJSON_AddBoolToObject(json, "ok", true);
-	(void)cJSON_AddStringToObject(json, "text", "the new voter set is forced");
+	(void)cJSON_AddStringToObject(json, "text", "quorum is forced with the new set of voters");
 	json_number(json, "forced_before", view.succession->id.force);
 	event.as.force.others_are_off = call->request->others_are_off;
 	event.as.force.reason = reason;
@@ -670,7 +669,7 @@ static const char *why_not_up(const struct call *call, const struct role_view *v
 	member_view(call->daemon->member, platform_now(), &self);
 	if (view->owner != NO_MEMBER)
 		return "its resources have not been started yet";
-	return self.quorum ? "it has no owner" : "its owner is unknown: no quorum here";
+	return self.quorum ? "no node owns the role" : "its owner is unknown: no quorum here";
 }
 
 static void reply_maintenance(const struct call *call, const struct maintenance_survey *found)
@@ -680,13 +679,14 @@ static void reply_maintenance(const struct call *call, const struct maintenance_
 	const bool remains = request->ends && found->remains != NULL;
 
 	if (!request->ends)
-		(void)snprintf(text, sizeof text, "failures of %s are ignored for %s",
-		               request->role, span_string(request->limit).text);
+		(void)snprintf(text, sizeof text,
+		               "in maintenance: failures of %s are ignored for %s", request->role,
+		               span_string(request->limit).text);
 	else if (found->was_on)
 		(void)snprintf(text, sizeof text, "the maintenance of %s ends now", request->role);
 	else
 		(void)snprintf(text, sizeof text, "%s %s", request->role,
-		               remains ? "has no maintenance of its own" : "is not in maintenance");
+		               remains ? "is not itself in maintenance" : "is not in maintenance");
 	if (remains)
 		text_append(text, sizeof text,
 		            "; the maintenance of %s lasts until `failoverd maintenance %s --end`",

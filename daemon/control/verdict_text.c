@@ -23,11 +23,12 @@ static const char *const accepted[REQUEST_KINDS] = {
     [REQUEST_CLEAR] = "the failures of {role} on {target} are cleared: it can be retried there",
     [REQUEST_RESTART] = "{name} was restarted on {target}, and is up",
     [REQUEST_RELOAD] = "{name} was reloaded on {target}",
-    [REQUEST_SEED] = "the data on {target} is the first copy of {role}",
-    [REQUEST_RESEED] = "{role} continues from the copy on {target}",
-    [REQUEST_RELOAD_COPY] = "the copy of {role} on {target} was reloaded",
-    [REQUEST_RESTART_COPY] = "the copy of {role} on {target} was restarted",
-    [REQUEST_REBUILD_COPY] = "the copy of {role} on {target} was rebuilt",
+    [REQUEST_SEED] = "the data on {target} is now the first copy of {role}, from which the other "
+		     "nodes replicate",
+    [REQUEST_RESEED] = "{role} continues from the copy of its data on {target}",
+    [REQUEST_RELOAD_COPY] = "the replicated service of {role} on {target} was reloaded",
+    [REQUEST_RESTART_COPY] = "the replicated service of {role} on {target} was restarted",
+    [REQUEST_REBUILD_COPY] = "the replica of {role} on {target} was rebuilt",
 };
 
 static const char *const already[REQUEST_KINDS] = {
@@ -37,8 +38,8 @@ static const char *const already[REQUEST_KINDS] = {
     [REQUEST_PAUSE] = "{target} is already paused",
     [REQUEST_RESUME] = "{target} is not paused",
     [REQUEST_CLEAR] = "{role} has no failures on {target}",
-    [REQUEST_SEED] = "{role} is already seeded",
-    [REQUEST_RESEED] = "the copy on {target} is in sync: nothing is lost",
+    [REQUEST_SEED] = "{role} is already seeded: its replicated data has a first copy",
+    [REQUEST_RESEED] = "the replicated data on {target} is in sync: nothing is lost",
 };
 
 static const char role_timeout[] =
@@ -48,8 +49,8 @@ static const char node_timeout[] =
     "{target} did not answer within {limit}; is it running and reachable, and can it write its "
     "state?";
 
-static const char restart_timeout[] =
-    "no result for {name} within {limit}; it may still be under way: see `failoverd status {role}`";
+static const char restart_timeout[] = "no result for {name} within {limit}; the command may still "
+				      "be under way: see `failoverd status {role}`";
 
 static const char *const timed_out[REQUEST_KINDS] = {
     [REQUEST_MOVE] = role_timeout,        [REQUEST_STOP] = role_timeout,
@@ -68,12 +69,13 @@ static const char *const refused[VERDICTS] = {
     [VERDICT_UNREACHABLE] = "{target} is unreachable from the owner of {role}; nothing was stopped",
     [VERDICT_UNFIT] = "{target} cannot acquire {role}: {why}",
     [VERDICT_MISMATCH] = "{target} has a different definition of {role}; deploy the same "
-			 "configuration to both and reload the daemon with the older one",
+			 "configuration to both nodes and reload the daemon that has the older one",
     [VERDICT_NO_TARGET] =
 	"no other node can acquire {role} now; `failoverd status {role}` shows why",
     [VERDICT_BUSY] = "another command of this kind is in progress; retry when it is done",
-    [VERDICT_SUPERSEDED] = "another command was carried out or the owner changed in the meantime; "
-			   "check `failoverd status` and retry if needed",
+    [VERDICT_SUPERSEDED] =
+	"this command was superseded: another command was carried out or the owner changed in the "
+	"meantime; check `failoverd status` and retry if needed",
     [VERDICT_STOPPED] = "{role} is stopped; `failoverd start {role}` first",
     [VERDICT_NO_OWNER] =
 	"no owner of {role} is known here, so it cannot be moved; `failoverd status` shows why",
@@ -86,10 +88,12 @@ static const char *const refused[VERDICTS] = {
     [VERDICT_UNSUPPORTED] = "{name} does not support this command on {target}",
     [VERDICT_DATA_UNSEEN] = "nothing was changed: {target} may have data of {role}, but it is "
 			    "unreachable, has a different configuration, or its copy is broken. "
-			    "Fix that, or overrule its data with --accept-data-loss",
-    [VERDICT_DATA_EXISTS] = "nothing was changed: {target} has data of {role} from an earlier "
-			    "seed; `failoverd status` says how to continue from it",
-    [VERDICT_PRIMARY] = "{target} has the primary of {role}; move the role first",
+			    "Fix that, or give up its data with --accept-data-loss",
+    [VERDICT_DATA_EXISTS] =
+	"nothing was changed: {target} has data of {role} from an earlier seed (initial setup of "
+	"the replication); `failoverd status` says how to continue from that data",
+    [VERDICT_PRIMARY] = "{target} has the primary of {role}, and this command is only for "
+			"replicas; move the role first",
     [VERDICT_MAINTENANCE] =
 	"{role} is in maintenance, so its replicas are left alone; end the maintenance first",
 };
@@ -101,8 +105,9 @@ static const char *const not_restarted[VERDICTS] = {
     [VERDICT_SUPERSEDED] = "{role} left its owner, or the daemon there was lost or replaced, "
 			   "before the result was known; see `failoverd status {role}`",
     [VERDICT_NO_OWNER] = "no owner of {role} is known here; `failoverd status` shows why",
-    [VERDICT_UNSUPPORTED] = "nothing was restarted: other roles on {target} use all resources of "
-			    "{role}; `failoverd restart {why}` restarts that one for all of them",
+    [VERDICT_UNSUPPORTED] =
+	"nothing was restarted: other roles on {target} use all resources of {role}; `failoverd "
+	"restart {why}` restarts that resource for all of those roles",
 };
 static const char *const not_reloaded[VERDICTS] = {
     [VERDICT_FAILED] = "the reload failed on {target}: {why}",
@@ -111,52 +116,65 @@ static const char *const not_reloaded[VERDICTS] = {
 };
 
 static const char *const not_seeded[VERDICTS] = {
-    [VERDICT_FAILED] = "the driver on {target} cannot make its copy the initial data of {role}",
+    [VERDICT_FAILED] = "the replication driver on {target} cannot make that node's data the "
+		       "initial data of {role}",
     [VERDICT_MISMATCH] = "{role} has no replicated data in the configuration of {target}",
     [VERDICT_SUPERSEDED] = "nothing was changed: {role} has gained an owner or a current copy in "
 			   "the meantime; see `failoverd status {role}`",
-    [VERDICT_TIMEOUT] = "no result from {target} within {limit}; its driver may still be at work: "
-			"see `failoverd status {role}`",
+    [VERDICT_TIMEOUT] = "no result from {target} within {limit}; its replication driver may still "
+			"be working on the command: see `failoverd status {role}`",
 };
 
 static const char *const refused_for_copy[VERDICTS] = {
-    [VERDICT_ALREADY] = "nothing was done to the copy of {role} on {target}",
-    [VERDICT_UNREACHABLE] = "{target} is unreachable; nothing was done to its copy of {role}",
-    [VERDICT_MISMATCH] = "{role} has no copy on {target} in the configuration there",
+    [VERDICT_ALREADY] = "nothing was done to the replicated data of {role} on {target}",
+    [VERDICT_UNREACHABLE] =
+	"{target} is unreachable; nothing was done to its copy of the data of {role}",
+    [VERDICT_MISMATCH] =
+	"according to the configuration on {target}, that node keeps no replicated data of {role}",
     [VERDICT_BUSY] =
-	"another command for the copy on {target} is in progress; retry when it is done",
+	"another command for the replicated data on {target} is in progress; retry when it is done",
     [VERDICT_SUPERSEDED] =
-	"the result on {target} is not known, because the primary has changed or "
-	"a daemon was lost or replaced; see `failoverd status {role}`",
-    [VERDICT_NO_OWNER] = "{target} hears no primary of {role}, so its copy is left as it is",
+	"the result of the command on {target} is not known, because the primary has changed or a "
+	"daemon was lost or replaced; see `failoverd status {role}`",
+    [VERDICT_NO_OWNER] =
+	"{target} is not in contact with a primary of {role}, so its replica is left unchanged",
     [VERDICT_TIMEOUT] = restart_timeout,
-    [VERDICT_FAILED] = "the driver of {role} has failed on {target}",
-    [VERDICT_NOT_UP] = "the copy on {target} is not running; see `failoverd status {role}`",
-    [VERDICT_UNSUPPORTED] = "the driver on {target} cannot reload; `failoverd restart {role} "
-			    "--all-copies` restarts the copies",
+    [VERDICT_FAILED] =
+	"the replication driver of {role} failed to carry out the command on {target}",
+    [VERDICT_NOT_UP] = "the service that holds the replicated data on {target} is not running; see "
+		       "`failoverd status {role}`",
+    [VERDICT_UNSUPPORTED] =
+	"the replication driver on {target} does not support reloading; `failoverd restart {role} "
+	"--all-copies` restarts the primary and the replicas instead",
 };
 
 /* Why a target cannot own the role, as an operator would say it. */
 static const char *const unfit_sentences[UNFIT_REASONS] = {
-    [UNFIT_NOT] = "it is not ready",
-    [UNFIT_UNLISTED] = "its configuration does not have the role",
-    [UNFIT_LEAVING] = "its daemon is shutting down",
-    [UNFIT_PAUSED] = "it is paused: `failoverd resume` it first",
-    [UNFIT_RESOURCE] = "it lacks what a resource needs: see `failoverd status` there",
-    [UNFIT_FAILED] =
-	"the role failed there recently or may still run there: see status and log there",
-    [UNFIT_FOLLOW] = "the system that the role follows is not active there",
-    [UNFIT_YIELDS] = "a [match], its clock or its version differs: see `failoverd status`",
-    [UNFIT_STALE] = "its copy of the data is not in sync: see `failoverd status`",
-    [UNFIT_NETWORK] = "no member hears it on the network of the role's address",
+    [UNFIT_NOT] = "the node is not ready",
+    [UNFIT_UNLISTED] = "the role is not in that node's configuration",
+    [UNFIT_LEAVING] = "the daemon on that node is shutting down",
+    [UNFIT_PAUSED] = "the node is paused: run `failoverd resume` for it first",
+    [UNFIT_RESOURCE] =
+	"the node lacks something that a resource of the role needs: see `failoverd status` there",
+    [UNFIT_FAILED] = "the role failed on that node recently or may still run there: see `failoverd "
+		     "status` and the log there",
+    [UNFIT_FOLLOW] =
+	"the external system that decides where the role runs is not active on that node",
+    [UNFIT_YIELDS] = "the node differs from the others in its clock, its version or an item that a "
+		     "[match] section compares: see `failoverd status`",
+    [UNFIT_STALE] = "the node's copy of the data is not in sync: see `failoverd status`",
+    [UNFIT_NETWORK] = "no member hears that node on the network of the role's address",
     [UNFIT_LEASE] =
-	"its lease is too short for the response times of the voters: see the log there",
-    [UNFIT_MUTE] = "it has just started and will vote in a few seconds",
-    [UNFIT_CHECKING] = "its standby command has not answered yet",
-    [UNFIT_DISK] = "it cannot write its state to disk: see `failoverd status` there",
-    [UNFIT_QUORUM] = "it does not reach a majority of the voters: see `failoverd status` there",
+	"the node's lease is too short for the response times of the voters: see the log there",
+    [UNFIT_MUTE] = "the daemon on that node has just started and will vote in a few seconds",
+    [UNFIT_CHECKING] =
+	"the standby command, which checks that the node is ready, has not answered yet",
+    [UNFIT_DISK] = "the node cannot write its state to disk: see `failoverd status` there",
+    [UNFIT_QUORUM] =
+	"the node does not reach a majority of the voters: see `failoverd status` there",
     /* If the other role is known, a sentence that names it is used instead. */
-    [UNFIT_CONSTRAINT] = "another role does not allow it there: see `failoverd status`",
+    [UNFIT_CONSTRAINT] = "a placement constraint with another role keeps the role off that node: "
+			 "see `failoverd status`",
 };
 
 static bool is_transient(const struct answer *answer)
@@ -176,23 +194,22 @@ static const char *template_of_copies(const struct answer *answer, const struct 
 
 	if (about->kind == REQUEST_RESTART_COPY && verdict == VERDICT_ACCEPTED &&
 	    answer->detail != 0)
-		return "the copy of {role} on {target} was restarted, but has kept a setting that "
-		       "the primary must change first";
+		return "the replica of {role} on {target} was restarted, but has kept the old "
+		       "value of a setting that the primary must change first";
 	if (request_is_for_copy(about->kind))
 		return refused_for_copy[verdict];
 	if (about->outage != NULL && verdict == VERDICT_NO_OWNER)
-		return about->is_seeded
-		           ? "{role} {copies}; --accept-data-loss continues from the copy "
-		             "on a node that you name"
-		           : "{role} {copies}";
+		return about->is_seeded ? "{role} {copies}; --accept-data-loss continues from the "
+		                          "data on a node that you name"
+		                        : "{role} {copies}";
 	if (about->behind == NULL || about->behind[0] == '\0')
 		return NULL;
 	if (verdict == VERDICT_NO_TARGET)
 		return "no other node can acquire {role} now: {copies}";
 	if (verdict == VERDICT_UNFIT && answer->detail == UNFIT_STALE)
-		return "{role} stays where it is: the copy on {target} is {copies}";
+		return "{role} stays where it is: the replica on {target} is {copies}";
 	if (verdict == VERDICT_TIMEOUT && about->target != NO_MEMBER)
-		return "{role} has not moved within {limit}: the copy on {target} is {copies}";
+		return "{role} has not moved within {limit}: the replica on {target} is {copies}";
 	return NULL;
 }
 
@@ -203,19 +220,19 @@ static const char *template_of_maintenance(const struct answer *answer,
 {
 	if (answer->verdict == VERDICT_MISMATCH)
 		return "{target} has a different configuration, which may lack {name}; run this "
-		       "there";
+		       "command on that node";
 	if (answer->verdict != VERDICT_ACCEPTED)
 		return NULL;
 	if (about->duration.ns > 0)
-		return "failures of {name} are ignored for {duration}";
+		return "in maintenance: failures of {name} are ignored for {duration}";
 	if (answer->detail == MAINTAINED_NOTHING)
 		return "{name} is not in maintenance";
 	if (about->resource == NULL && answer->detail == MAINTAINED_RESOURCES)
-		return "{name} has no maintenance of its own; `failoverd status {role}` shows "
-		       "which of its resources are in maintenance";
+		return "{name} is not itself in maintenance; `failoverd status {role}` shows which "
+		       "of its resources are";
 	if (about->resource != NULL && answer->detail == MAINTAINED_ROLE)
-		return "{name} has no maintenance of its own now; `failoverd status {role}` shows "
-		       "whether {role} is still in maintenance";
+		return "resource {name} is not itself in maintenance now; `failoverd status "
+		       "{role}` shows whether its role {role} still is";
 	return about->resource == NULL ? "the maintenance of {name} ends now"
 	                               : "{name} is not in maintenance now";
 }
@@ -238,9 +255,10 @@ static const char *template_of(enum verdict verdict, const struct answer_about *
 	    (verdict == VERDICT_ACCEPTED || verdict == VERDICT_ALREADY))
 		return "the failures of {role} on {target} are cleared: {name} is being retried";
 	if ((kind == REQUEST_PAUSE || kind == REQUEST_RESUME) && verdict == VERDICT_UNFIT)
-		return "{target} cannot write its state; nothing was changed";
+		return "{target} cannot write its state to disk; nothing was changed";
 	if (follows && (verdict == VERDICT_UNFIT || verdict == VERDICT_NO_TARGET))
-		return "{role} follows {other}: `failoverd move {other}` moves both";
+		return "{role} must run with {other} and cannot move alone: `failoverd move "
+		       "{other}` moves both";
 	if (verdict == VERDICT_ALREADY && kind == REQUEST_START && about->is_unowned)
 		return "{role} is already started, but has no owner; `failoverd status {role}` "
 		       "shows why";
@@ -320,8 +338,9 @@ void verdict_text(const struct setup *setup, const struct answer_about *about,
 	    about->lack != NULL)
 		words.why = about->lack;
 	if (answer->verdict == VERDICT_FAILED)
-		words.why = about->cause != NULL && about->cause[0] != '\0' ? about->cause
-		                                                            : "see the log there";
+		words.why = about->cause != NULL && about->cause[0] != '\0'
+		                ? about->cause
+		                : "see the log on that node";
 	if (answer->verdict == VERDICT_UNSUPPORTED)
 		words.why = about->first != NULL ? about->first : "RESOURCE";
 	words.name = about->resource != NULL ? about->resource : words.role;

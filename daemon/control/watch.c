@@ -95,7 +95,7 @@ void followers_add(struct followers *followers, const struct runner *runner,
 	if (find_follower(followers, client) != NULL) {
 		control_refuse(client, "this connection is already watching a role");
 	} else if (follower == NULL) {
-		control_refuse(client, "too many clients watch roles");
+		control_refuse(client, "too many clients are watching roles; try again later");
 	} else {
 		*follower = (struct follower){.client = client, .role = role};
 		control_keep(client, true);
@@ -228,7 +228,7 @@ void watchers_add(struct watchers *watchers, struct control_client *client)
 	char *text;
 
 	if (find_watcher(watchers, client) == NULL && !take_place(watchers, client)) {
-		control_refuse(client, "too many clients watch the status");
+		control_refuse(client, "too many clients are watching the status; try again later");
 		return;
 	}
 	text = make_document(watchers, now);

@@ -255,7 +255,8 @@ static enum code start(struct address_lifetime *lifetime, struct error *error)
 	if (uv_thread_create_ex(&lifetime->thread, &options, work, lifetime) == 0)
 		return CODE_OK;
 	network_close(lifetime->network);
-	return error_set(error, CODE_SYSTEM, "cannot start a thread for address lifetimes");
+	return error_set(error, CODE_SYSTEM,
+	                 "cannot start the thread that renews the lifetimes of IP addresses");
 }
 
 enum code address_lifetime_open(struct address_lifetime **lifetime, bool is_possible,

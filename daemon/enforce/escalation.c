@@ -47,12 +47,13 @@ const char *escalation_objection(const struct stuck_role *role)
 		const char *text;
 	} rows[] = {
 	    {role->is_disarmed, "the cluster is in maintenance"},
-	    {!role->is_wanted, "the role is to be stopped, not taken over"},
+	    {!role->is_wanted, "the role is meant to be stopped, so no node needs to take it over"},
 	    {!role->has_other_node, "no other node is ready for the role"},
-	    {!role->has_vote_to_spare, "the other members would lose quorum"},
+	    {!role->has_vote_to_spare, "the other members would lose quorum without this host"},
 	    {role->was_rebooted, "this host was rebooted less than an hour ago"},
 	    {!role->fences && role->lease_left.ns <= role->reboot_limit.ns,
-	     "a reboot can take longer than the lease, and the role is not fenced"},
+	     "a reboot can take longer than the rest of the lease, and the role does not use "
+	     "fencing"},
 	};
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++)
 		if (rows[i].holds)
@@ -197,13 +198,16 @@ static void escalate(struct escalator *escalator, uint8_t role, struct instant n
 	escalator->again_at[role] = instant_plus(now, span_ms(AGAIN_MS));
 	if (!escalator->reboots) {
 		log_write(settings->log, LEVEL_ERROR,
-		          "%s; killing it again (escalate = reboot would reboot this host)", why);
+		          "%s; killing the role's resources again (escalate = reboot would reboot "
+		          "this host)",
+		          why);
 		settings->kill_again(settings->context, role);
 		return;
 	}
 	if (reboot_host(escalator, why, &error) == CODE_OK)
 		return;
-	log_write(settings->log, LEVEL_ERROR, "%s; killing %s again", error.text, name);
+	log_write(settings->log, LEVEL_ERROR, "%s; killing the resources of role %s again",
+	          error.text, name);
 	settings->kill_again(settings->context, role);
 }
 
@@ -303,7 +307,7 @@ void escalator_stuck(struct escalator *escalator, uint8_t role)
 		return;
 	settings->list_up(settings->context, role, up, sizeof up);
 	(void)snprintf(why, sizeof why,
-	               "%s: cannot be stopped, so no other node can take it over: %s",
+	               "%s: the role cannot be stopped, so no other node can take it over: %s",
 	               settings->config->setup.roles[role].name, up);
 	const char *objection = objection_to_reboot(escalator, role);
 	if (objection != NULL) {

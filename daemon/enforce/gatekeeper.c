@@ -182,13 +182,14 @@ static void report_absence(struct gatekeeper *keeper, const struct error *error)
 	if (strcmp(keeper->why, error->text) == 0)
 		return;
 	(void)snprintf(keeper->why, sizeof keeper->why, "%s", error->text);
-	log_write(keeper->settings.log, LEVEL_WARNING,
-	          "packet gate: none: %s. Without it, addresses whose lease has expired "
-	          "are silenced when the worker or the guard removes them%s",
-	          keeper->why,
-	          fallback_exists() ? ""
-	          : expire          ? ", or when they expire"
-	                            : ", and stay if both are killed or stopped");
+	log_write(
+	    keeper->settings.log, LEVEL_WARNING,
+	    "packet gate: none: %s. Without this kernel filter, addresses whose lease has expired "
+	    "are silenced only when the daemon's worker or guard process removes them%s",
+	    keeper->why,
+	    fallback_exists() ? ""
+	    : expire          ? ", or when their lifetime in the kernel expires"
+			      : ", and stay up if both processes are killed or stopped");
 	for (uint8_t r = 0; r < config_of(keeper)->setup.role_count; r++)
 		report_fitness(keeper, r);
 }
@@ -283,7 +284,8 @@ bool gatekeeper_guard_processes(struct gatekeeper *keeper, uint64_t roles,
 		return false;
 	const enum code code = gate_guard_processes(keeper->gate, processes, roles, &error);
 	if (code != CODE_OK && code != CODE_NOT_FOUND) {
-		(void)error_wrap(&error, "a resource can still send when its lease has expired");
+		(void)error_wrap(&error, "cannot block the traffic of a resource's processes, so "
+		                         "they can still send after the lease has expired");
 		log_trouble(keeper, error.text);
 	}
 	return code == CODE_OK;
@@ -352,7 +354,8 @@ static void take_over(struct gatekeeper *keeper)
 	for (uint8_t r = 0; r < config_of(keeper)->setup.role_count; r++)
 		report_fitness(keeper, r);
 	log_write(keeper->settings.log, LEVEL_INFO,
-	          "packet gate: active; an address is silenced when its lease expires");
+	          "packet gate: active; the kernel drops the packets of a role's address when its "
+	          "lease expires");
 }
 
 /* Removes old gates of this run directory, which get no lease ends and could stay closed forever.
@@ -510,13 +513,12 @@ static void report(const struct gatekeeper *keeper, uint8_t role, bool is_silenc
 	char release[SPAN_TEXT_BYTES];
 
 	span_text((is_silenced ? timing_gated(setup->timing) : setup->timing).release, release);
-	log_write(
-	    keeper->settings.log, is_silenced ? LEVEL_INFO : LEVEL_WARNING,
-	    is_silenced
-		? "%s: the packet gate silences the role on this node, so its release time is %s"
-		: "%s: no packet gate here silences the role, so it has the full release time of "
-		  "%s",
-	    setup->roles[role].name, release);
+	log_write(keeper->settings.log, is_silenced ? LEVEL_INFO : LEVEL_WARNING,
+	          is_silenced ? "%s: the packet gate silences the role on this node, so its "
+	                        "release time (the time to stop after the lease ends) is %s"
+	                      : "%s: no packet gate here silences the role, so it has the full "
+	                        "release time of %s to stop after its lease ends",
+	          setup->roles[role].name, release);
 }
 
 /* The first result counts as a change even without a gate, because the previous worker may have had

@@ -92,7 +92,7 @@ static bool orphan_is_gone(struct guard *guard)
 	if (!guard->has_orphan)
 		log_event(guard->log, EVENT_ID_GUARD, LEVEL_WARNING,
 		          "guard: process %" PRId64
-		          " is the worker of an earlier guard: killing it",
+		          " is a worker left over from an earlier run of the daemon: killing it",
 		          orphan.pid);
 	if (!guard->has_orphan && error.code != CODE_OK)
 		log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR, "guard: %s; retrying",
@@ -153,7 +153,8 @@ static void start_first_worker(struct guard *guard)
 	guard->start_at = instant_plus(failed_at, delay);
 	if (instant_before(now, guard->start_at))
 		log_event(guard->log, EVENT_ID_GUARD, LEVEL_INFO,
-		          "guard: the worker failed to start last time: waiting %" PRId64 " ms",
+		          "guard: the worker failed to start last time: next attempt in %" PRId64
+		          " ms",
 		          instant_since(guard->start_at, now).ns / 1000000);
 }
 
@@ -175,7 +176,9 @@ static void begin_pause(struct guard *guard)
 {
 	log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR,
 	          "guard: %srestarting the worker in %" PRId64 " s",
-	          ledger_is_used(guard->memory) ? "releasing everything that is up here; " : "",
+	          ledger_is_used(guard->memory)
+	              ? "stopping all resources that are up on this host; "
+	              : "",
 	          guard->pause.ns / 1000000000);
 	guard->is_releasing_all = true;
 	guard->pause_end = instant_plus(platform_now(), guard->pause);
@@ -207,7 +210,7 @@ static void worker_died(struct guard *guard, const char *how, bool has_refused)
 	guard->task = hands_over ? WORKER_HANDS_OVER : WORKER_RUNS;
 	log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR,
 	          "guard: the worker %s, and has died %d times within %d s%s", how, DEATHS_MAX,
-	          DEATHS_WINDOW_S, hands_over ? ": handing all roles over" : "");
+	          DEATHS_WINDOW_S, hands_over ? ": handing all roles over to other nodes" : "");
 	if (hands_over)
 		start_at_once(guard);
 	if (!guard->is_running)
@@ -222,9 +225,9 @@ static void switch_program(struct guard *guard)
 	atomic_store(&guard->memory->worker_pid, 0);
 	if (uv_guess_handle(fileno(stderr)) == UV_FILE &&
 	    !log_flush(guard->log, span_ms(LOG_WAIT_MS)))
-		log_event(
-		    guard->log, EVENT_ID_GUARD, LEVEL_ERROR,
-		    "guard: the disk of the log does not respond; continuing with the old program");
+		log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR,
+		          "guard: the disk that holds the log does not respond, so the installed "
+		          "binary cannot be loaded; continuing with the old program");
 	else if (guard_host_renew(guard->host, guard->argv, &error) != CODE_OK)
 		log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR,
 		          "%s; continuing with the old program", error.text);
@@ -236,12 +239,14 @@ static void log_unstopped(const struct guard *guard)
 	struct ledger_entry entry;
 	for (size_t i = 0; i < LEDGER_ENTRIES; i++)
 		if (ledger_read(guard->memory, i, &entry) && entry.kind == LEDGER_SCRIPT)
-			log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR,
-			          "guard: resource %s: could not be stopped, and another node may "
-			          "start it: stop it by hand%s",
-			          entry.resource,
-			          guard->is_asked_to_end ? ", or with `failoverd cleanup`"
-			                                 : "; the next worker tries again");
+			log_event(
+			    guard->log, EVENT_ID_GUARD, LEVEL_ERROR,
+			    "guard: resource %s: could not be stopped, and another node may "
+			    "start it: stop it by hand%s",
+			    entry.resource,
+			    guard->is_asked_to_end
+				? ", or with `failoverd cleanup`"
+				: "; the daemon tries to stop it again when its worker restarts");
 }
 
 /* Handles the exit of a cleanup worker. A failed cleanup may have been killed, so it is repeated
@@ -252,8 +257,8 @@ static bool cleanup_ended(struct guard *guard, const struct worker_end *end, con
 	const bool has_failed = !end->exited || end->status != 0;
 	const bool repeats = has_failed && !guard->has_repeated_cleanup && !guard->is_hurried;
 	if (has_failed)
-		log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR, "guard: the cleanup %s%s", how,
-		          repeats ? ": repeating it" : "");
+		log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR,
+		          "guard: the cleanup process %s%s", how, repeats ? ": repeating it" : "");
 	guard->has_repeated_cleanup = repeats && start_cleanup(guard);
 	if (guard->has_repeated_cleanup)
 		return false;
@@ -360,7 +365,8 @@ static void check_stops(struct guard *guard, struct instant now)
 	if (!instant_reached(now, guard->overdue_at))
 		return;
 	log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR,
-	          "guard: the worker is unresponsive, and stop commands are due: killing it");
+	          "guard: the worker is unresponsive while resources must be stopped: killing it "
+	          "so that a new worker can run the stop commands");
 	guard->overdue_at = INSTANT_NEVER;
 	guard->overdue_kills++;
 	guard_host_kill_worker(guard->host);
@@ -454,8 +460,8 @@ static bool may_kill(void *context, const struct ledger_entry *entry)
 		return true;
 	if (!guard->has_refused)
 		log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR,
-		          "guard: resource %s: not killing its recorded process: the daemon did "
-		          "not start that process",
+		          "guard: resource %s: not killing the process recorded for the resource, "
+		          "because the daemon did not start that process",
 		          entry->resource);
 	guard->has_refused = true;
 	return false;
@@ -654,7 +660,8 @@ static bool may_release(void *context, const struct ledger_entry *entry)
 	if (validate_target(&release->validation, (enum ledger_kind)entry->kind, entry->resource,
 	                    &entry->child, &why) == CODE_OK)
 		return true;
-	log_event(release->log, EVENT_ID_GUARD, LEVEL_ERROR, "%s; it may still run here", why.text);
+	log_event(release->log, EVENT_ID_GUARD, LEVEL_ERROR,
+	          "%s; the resource may still run on this host", why.text);
 	return false;
 }
 

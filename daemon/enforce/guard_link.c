@@ -42,11 +42,11 @@ static void seek_guard(uv_timer_t *timer)
 	if (link->revived != 0 && guard_channel_collect(link->revived))
 		link->revived = 0;
 	if (atomic_load(&link->settings.memory->worker_task) == WORKER_SHUTS_DOWN) {
-		give_up(link, "the new guard has refused to start");
+		give_up(link, "the guard process died, and its replacement has refused to start");
 		return;
 	}
 	if (link->waited_ms >= GUARD_WAIT_MS) {
-		give_up(link, "no new guard has started");
+		give_up(link, "the guard process died, and no new guard has started in time");
 		return;
 	}
 	link->waited_ms += GUARD_POLL_MS;
@@ -68,10 +68,10 @@ static void guard_is_gone(void *context)
 	struct guard_link *link = context;
 
 	log_write(link->settings.log, LEVEL_ERROR,
-	          "the guard of this process has died: %s; until then nothing releases the roles "
-	          "of this host if this process hangs",
-	          link->settings.is_managed ? "waiting for the service manager to start a new one"
-	                                    : "starting a new one");
+	          "the guard process, which supervises the daemon, has died: %s; until then "
+	          "nothing releases the roles of this host if the daemon hangs",
+	          link->settings.is_managed ? "waiting for the service manager to start a new guard"
+	                                    : "starting a new guard");
 	if (!link->is_replacing)
 		seek_guard(&link->timer);
 	link->is_orphan = true;

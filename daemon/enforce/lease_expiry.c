@@ -126,12 +126,13 @@ static void mark_released(struct shared_memory *memory, size_t i, const struct l
 		return;
 	if (round->is_late)
 		log_event(round->log, EVENT_ID_GUARD, LEVEL_WARNING,
-		          "guard: resource %s: down; its lease expired while no daemon ran",
+		          "guard: resource %s: down; its lease expired while no daemon was running",
 		          entry->resource);
 	else
 		log_event(round->log, EVENT_ID_GUARD, LEVEL_WARNING,
 		          "guard: resource %s: %s, because %s", entry->resource, what,
-		          round->everything ? "no worker is running" : "its lease had expired");
+		          round->everything ? "the daemon's worker is not running"
+		                            : "the role's lease had expired");
 }
 
 /* Brings down the ledger entries of one kind that are due. Returns when to retry those that are

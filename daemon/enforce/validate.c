@@ -54,29 +54,29 @@ enum code validate_target(const struct validation *validation, enum ledger_kind 
 {
 	char mark[LEDGER_MARK_BYTES];
 	if (permits_are_protected() && !is_permitted(validation->run_dir, kind, child))
-		return error_set(
-		    error, CODE_DENIED,
-		    "resource %s: not killing what is recorded for it: the daemon did not start it",
-		    resource);
+		return error_set(error, CODE_DENIED,
+		                 "resource %s: not killing the processes recorded for the "
+		                 "resource, because the daemon did not start them",
+		                 resource);
 	if (kind == LEDGER_ADDRESS || kind == LEDGER_ROUTE ||
 	    !validation_is_needed(validation->run_dir))
 		return CODE_OK;
 	if (kind == LEDGER_SCRIPT) {
 		if (child->group[0] == '\0' || has_unit(validation->config, child->group))
 			return CODE_OK;
-		return error_set(
-		    error, CODE_DENIED,
-		    "resource %s: not killing its recorded unit: it is not in the configuration",
-		    resource);
+		return error_set(error, CODE_DENIED,
+		                 "resource %s: not killing the systemd unit recorded for the "
+		                 "resource, because that unit is not in the configuration",
+		                 resource);
 	}
 	ledger_mark(mark, resource);
 	if (platform_child_is_genuine(child, mark, user_of(validation->config, resource),
 	                              validation->run_dir))
 		return CODE_OK;
-	return error_set(
-	    error, CODE_DENIED,
-	    "resource %s: not killing process %lld or its control group: the record may be forged",
-	    resource, (long long)child->pid);
+	return error_set(error, CODE_DENIED,
+	                 "resource %s: not killing process %lld or its control group: it cannot be "
+	                 "verified as the resource's process, so the run record may be forged",
+	                 resource, (long long)child->pid);
 }
 
 struct worker_id validate_worker(const char *run_dir, struct shared_memory *memory, struct log *log)
@@ -87,7 +87,8 @@ struct worker_id validate_worker(const char *run_dir, struct shared_memory *memo
 	    platform_child_is_genuine(&id, NULL, "", run_dir))
 		return (struct worker_id){id.pid, id.started};
 	log_event(log, EVENT_ID_GUARD, LEVEL_WARNING,
-	          "not killing process %lld: it is recorded as a worker, but is not one",
+	          "not killing process %lld: it is recorded as a worker of failoverd, but is some "
+	          "other process",
 	          (long long)id.pid);
 	atomic_store(&memory->worker_pid, 0);
 	return (struct worker_id){0, 0};

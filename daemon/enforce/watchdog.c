@@ -42,7 +42,9 @@ static void begin_trouble(struct watchdog_feeder *feeder, const struct error *er
 		return;
 	(void)snprintf(feeder->trouble, sizeof feeder->trouble, "%s", error->text);
 	log_message(feeder, feeder->required ? LEVEL_ERROR : LEVEL_WARNING, "watchdog: %s: %s",
-	            feeder->required ? "required, but cannot be used" : "not used", error->text);
+	            feeder->required ? "required by the configuration, but cannot be used"
+	                             : "not used",
+	            error->text);
 }
 
 static void end_trouble(struct watchdog_feeder *feeder)
@@ -160,8 +162,8 @@ static void log_silence(const struct watchdog_feeder *feeder, struct span silent
 
 	log_message(
 	    feeder, LEVEL_WARNING,
-	    "watchdog: not fed for %s, because no majority has confirmed this owner: this host is "
-	    "reset in %s unless a majority does or all of its roles are down",
+	    "watchdog: not fed for %s, because no majority has confirmed this node as owner: this "
+	    "host is reset in %s unless a majority does or all of its roles are down",
 	    span_string(span_ms(silent.ns / 1000000)).text,
 	    span_string(span_ms(rest.ns < 0 ? 0 : rest.ns / 1000000)).text);
 }
@@ -180,11 +182,10 @@ static void log_slow(struct watchdog_feeder *feeder, struct instant after, struc
 static void log_late(const struct watchdog_feeder *feeder, struct span late)
 {
 	if (late.ns > 0)
-		log_message(
-		    feeder, LEVEL_ERROR,
-		    "watchdog: fed %s late: this process was delayed, and a reset would come that "
-		    "much too late",
-		    span_string_rounded(late).text);
+		log_message(feeder, LEVEL_ERROR,
+		            "watchdog: fed %s late: the daemon was delayed, so a watchdog reset of "
+		            "this host would come too late by as much",
+		            span_string_rounded(late).text);
 }
 
 /* Logs that the device was armed or disarmed, unless it is disarmed right after arming, as at

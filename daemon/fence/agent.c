@@ -196,8 +196,8 @@ static enum code find_command(const struct config_fence *fence, const char *key,
 		           : error_set(error, CODE_NOT_FOUND, "%s: no program %s on this host", key,
 		                       command->words);
 	}
-	return error_set(error, CODE_INVALID, "`%s = COMMAND` is missing in its [fence] section",
-	                 key);
+	return error_set(error, CODE_INVALID,
+	                 "`%s = COMMAND` is missing in the agent's [fence] section", key);
 }
 
 /* An agent reports "off" with exit status 2. Ordinary programs use that for errors, so a command
@@ -349,7 +349,8 @@ static void on_cut(void *context)
 	end_output(agent);
 	agent->last_line[0] = '\0'; /* more output followed that line */
 	agent->metadata.has_failed |= agent->stage == STAGE_METADATA;
-	agent->events.said(agent->events.context, "further output is omitted", 0);
+	agent->events.said(agent->events.context, "further output of the fence agent is omitted",
+	                   0);
 }
 
 enum { ENVIRONMENT_WORDS = 6, ENVIRONMENT_WORD_BYTES = 8 + USER_PATH_BYTES };
@@ -466,15 +467,15 @@ static const char *describe_end(const struct agent *agent, const struct program_
 	if (end->is_late)
 		snprintf(text, AGENT_TEXT_BYTES, "%s: timed out after %s, %s",
 		         stage_words[agent->stage], span_string(agent->fence.timeout).text,
-		         end->is_stuck ? "and cannot be killed" : "killed");
+		         end->is_stuck ? "and the agent cannot be killed" : "killed");
 	else if (end->problem[0] != '\0')
 		snprintf(text, AGENT_TEXT_BYTES, "%s", end->problem);
 	else if (!end->child.known)
-		snprintf(text, AGENT_TEXT_BYTES, "%s: ended, exit status unknown",
+		snprintf(text, AGENT_TEXT_BYTES, "%s: the agent ended with an unknown exit status",
 		         stage_words[agent->stage]);
 	else if (!end->child.exited)
-		snprintf(text, AGENT_TEXT_BYTES, "%s: killed by %s", stage_words[agent->stage],
-		         end->child.cause);
+		snprintf(text, AGENT_TEXT_BYTES, "%s: the agent was killed by %s",
+		         stage_words[agent->stage], end->child.cause);
 	else {
 		*status = end->child.status;
 		return NULL;
@@ -547,8 +548,9 @@ static void judge_status(struct agent *agent, int status)
 	if (status == agent->commands.says_off &&
 	    (word == NULL || strcmp(agent->last_line, word) == 0)) {
 		if (agent->order.purpose == FENCE_TO_UNFENCE)
-			finish(agent, true,
-			       "on: the agent reported success, but its status is off");
+			finish(
+			    agent, true,
+			    "on: the agent reported success, but the node's status is still off");
 		else if (only_asks)
 			finish(agent, true, "status: off");
 		else
@@ -562,9 +564,10 @@ static void judge_status(struct agent *agent, int status)
 		snprintf(text, sizeof text, "status: on");
 	else if (status == agent->commands.says_on)
 		snprintf(text, sizeof text,
-		         "off: the agent reported success, but its status is on");
+		         "off: the agent reported success, but the node's status is still on");
 	else if (status == agent->commands.says_off)
-		snprintf(text, sizeof text, "status: its last line is not \"%s\"", word);
+		snprintf(text, sizeof text,
+		         "status: the last line of the agent's output is not \"%s\"", word);
 	else
 		snprintf(text, sizeof text, "status: exited with status %d", status);
 	add_last_line(agent, text);
@@ -582,10 +585,12 @@ static void begin(struct agent *agent)
 	if (order->method != FENCE_UNKNOWN && order->purpose == FENCE_TO_IDENTIFY)
 		finish(agent, false, "");
 	else if (order->method == FENCE_CONDITION)
-		finish(agent, false, "is not used: it only tests a condition, and fences nothing");
+		finish(agent, false,
+		       "is not used: this agent only tests a condition, and cannot fence a node");
 	else if (order->method == FENCE_FABRIC && order->needs_power)
 		finish(agent, false,
-		       "is not used: it needs unfencing and does not power the node off");
+		       "is not used: this agent needs unfencing and does not power the node off, "
+		       "as is required here");
 	else if (run(agent, order->method == FENCE_UNKNOWN ? STAGE_METADATA : first[order->purpose],
 	             &error) != CODE_OK)
 		finish(agent, false, error.text);

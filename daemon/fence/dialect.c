@@ -113,9 +113,9 @@ bool dialect_has_proof(enum fence_method method)
 const char *dialect_success(enum fence_method method, bool verify)
 {
 	if (method == FENCE_SBD)
-		return "reset by sbd, and msgwait has passed";
+		return "reset by sbd, and msgwait has passed, so the node counts as fenced";
 	if (method == FENCE_KDUMP)
-		return "crashed, and its crash kernel runs";
+		return "found that the node has crashed, and its crash kernel (kdump) runs";
 	if (method == FENCE_FABRIC)
 		return verify ? "cut off from the storage and verified"
 		              : "cut off from the storage, not verified";

@@ -238,7 +238,8 @@ static enum code begin(struct fence *fence, const struct config *config, uint8_t
 {
 	const struct setup_member *member = &config->setup.members[index];
 	if (fence_is_running(fence, member->id))
-		return error_set(error, CODE_EXISTS, "%s is already being fenced", member->name);
+		return error_set(error, CODE_EXISTS, "node %s is already being fenced",
+		                 member->name);
 	size_t place = find_run(fence, 0);
 	if (place == MEMBERS_MAX)
 		return error_set(error, CODE_TOO_LARGE,
@@ -251,7 +252,8 @@ static enum code begin(struct fence *fence, const struct config *config, uint8_t
 	run->count = purpose == FENCE_TO_ASK ? choose(config, index, is_test, run)
 	                                     : collect(config, index, run->agents);
 	if (run->count == 0)
-		return error_set(error, CODE_NOT_FOUND, "no section [fence %s]", member->name);
+		return error_set(error, CODE_NOT_FOUND,
+		                 "the configuration has no section [fence %s]", member->name);
 	run->fence = fence;
 	/* In a two-node cluster each node renews leases with its own vote, so one that is only cut
 	 * off from its storage would keep its roles. Nor does a fabric agent's status prove
@@ -341,7 +343,7 @@ static void answered(struct fencer *fencer, uint8_t member, const struct fence_r
 
 	if (!result->is_off && !result->is_on)
 		log_write(fencer->settings.log, LEVEL_WARNING,
-		          "fence %s: no status after %" PRId64 " ms: %s", result->node,
+		          "fence %s: no power status after %" PRId64 " ms: %s", result->node,
 		          result->took.ns / 1000000, result->text);
 	report_power(fencer, member, result->is_off ? POWER_OFF : otherwise);
 }
@@ -425,7 +427,7 @@ void fencer_start(struct fencer *fencer, const struct effect *effect)
 	if (run->is_running)
 		return;
 	remember(run, false, (struct span){0}, error.text);
-	log_write(fencer->settings.log, LEVEL_ERROR, "fence %s: not started: %s",
+	log_write(fencer->settings.log, LEVEL_ERROR, "fence %s: fencing could not be started: %s",
 	          config->setup.members[member].name, error.text);
 	run->has_failed = true;
 	(void)uv_timer_start(&fencer->report_timer, report_failures, 0, 0);
@@ -437,7 +439,8 @@ void fencer_cancel(struct fencer *fencer, uint8_t member)
 
 	fence_cancel(fencer->fence, fencer->settings.config->setup.members[member].id);
 	if (run->is_running)
-		log_write(fencer->settings.log, LEVEL_WARNING, "fence %s: killing its agent",
+		log_write(fencer->settings.log, LEVEL_WARNING,
+		          "fence %s: fencing is cancelled: killing the fence agent",
 		          fencer->settings.config->setup.members[member].name);
 	run->is_running = run->has_failed = false;
 }
@@ -454,7 +457,8 @@ void fencer_ask(struct fencer *fencer, const struct effect *effect)
 	run->question = effect->as.status.number;
 	if (!run->was_not_asked)
 		return;
-	log_write(fencer->settings.log, LEVEL_WARNING, "fence %s: no status: %s",
-	          config->setup.members[member].name, error.text);
+	log_write(fencer->settings.log, LEVEL_WARNING,
+	          "fence %s: cannot query the power status: %s", config->setup.members[member].name,
+	          error.text);
 	(void)uv_timer_start(&fencer->report_timer, report_failures, 0, 0);
 }

@@ -32,7 +32,8 @@
 enum { RETRY_FIRST_MS = 2000, RECHECK_MS = 60 * 1000 };
 
 static const char NO_QUORUM[] = "this node has no quorum";
-static const char UNCHECKED[] = "its resources are still being checked for strays";
+static const char UNCHECKED[] =
+    "this node is still checking that no resource runs without its role";
 
 static_assert(ROLES_MAX <= 64, "a set of roles is 64 bits");
 
@@ -98,7 +99,7 @@ static const char *find_obstacle(const struct unfencer *unfencer, struct instant
 		if (leases_has_claim(leases, r) && instant_reached(now, leases->end[r]))
 			return "a role has lost its lease here and is not down yet";
 	if (!unfencer->is_unfenced && has_stray(unfencer))
-		return "a resource runs here without its role";
+		return "a resource runs on this node without its role (a stray)";
 	member_view(unfencer->settings.member, now, &view);
 	if (!view.quorum)
 		return NO_QUORUM;
@@ -243,7 +244,7 @@ static bool visit_fabric(struct unfencer *unfencer)
 	unfencer->has_fabric = true;
 	if (!unfencer->is_needed) {
 		unfencer->is_needed = true;
-		set_fenced(unfencer, "its fence agent has yet to run");
+		set_fenced(unfencer, "the fence agent has yet to restore storage access");
 		timer_set(unfencer->timer, (struct span){0});
 	}
 	if (!unfencer->is_unfenced || unfencer->covered != 0)
@@ -292,7 +293,8 @@ static void on_ended(void *context, const struct agent_result *ended)
 		unfencer->section++;
 		proceed(unfencer);
 	} else if (unfencer->purpose == FENCE_TO_ASK && result.is_off) {
-		set_fenced(unfencer, "its fence agent reports that it is cut off");
+		set_fenced(unfencer,
+		           "the fence agent reports that this node is cut off from its storage");
 		/* Wait before unfencing: a machine that was paused together with its clock believes
 		 * for this long that its leases are valid. */
 		end_attempt(unfencer,
@@ -336,8 +338,9 @@ void unfencer_update(struct unfencer *unfencer)
 	unfencer->covered &= unfencer->waiting;
 	if (obstacle != unfencer->obstacle) {
 		unfencer->obstacle = obstacle;
-		set_fenced(unfencer,
-		           obstacle != NULL ? obstacle : "its fence agent has yet to run");
+		set_fenced(unfencer, obstacle != NULL
+		                         ? obstacle
+		                         : "the fence agent has yet to restore storage access");
 		end_attempt(unfencer, obstacle != NULL ? INSTANT_NEVER : INSTANT_PAST);
 	} else if (unfit_roles(unfencer) != unfencer->unfit) {
 		timer_set(unfencer->timer, (struct span){0});

@@ -26,7 +26,8 @@ static enum code pem_read(struct pem *pem, const char *path, struct error *error
 	const enum code code =
 	    file_read(path, (uint8_t *)pem->text, CERTIFICATE_BYTES, &pem->length, error);
 
-	return code == CODE_NOT_FOUND ? error_set(error, code, "there is no %s", path) : code;
+	return code == CODE_NOT_FOUND ? error_set(error, code, "the file %s does not exist", path)
+	                              : code;
 }
 
 /* Decodes the first block after `begin` in place. A file without one is taken as DER. */

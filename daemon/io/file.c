@@ -109,8 +109,10 @@ static enum code read_all(int fd, const char *path, uint8_t *bytes, size_t size,
 		if (got == 0)
 			break;
 		if (have == size)
-			return error_set(error, CODE_TOO_LARGE, "%s: larger than %zu bytes", path,
-			                 size);
+			return error_set(
+			    error, CODE_TOO_LARGE,
+			    "%s: the file is larger than %zu bytes, which is the limit", path,
+			    size);
 		have += (size_t)got;
 	}
 	*length = have;

@@ -160,7 +160,8 @@ void handover_put(struct handover *record, enum handover_section section, const 
 		entry->is_used = true;
 	else
 		log_write(record->log, LEVEL_WARNING,
-		          "the hand-over record is full: a reload will forget '%s' of section %d",
+		          "the state that is kept across a reload is full: a reload will forget "
+		          "entry '%s' of section %d",
 		          key, (int)section);
 	schedule_write(record);
 }

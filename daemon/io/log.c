@@ -170,10 +170,11 @@ static void write_lines(void *context)
 			    write_head(log->journal, LEVEL_WARNING, line.text, LINE_BYTES);
 
 			line.resource[0] = '\0';
-			(void)snprintf(line.text + head, LINE_BYTES - head,
-			               "log: %" PRIu64
-			               " lines lost: the reader of the log is too slow",
-			               log->dropped - log->logged);
+			(void)snprintf(
+			    line.text + head, LINE_BYTES - head,
+			    "log: %" PRIu64
+			    " lines lost: the program or disk that receives the log is too slow",
+			    log->dropped - log->logged);
 			log->logged = log->dropped;
 		} else {
 			log->is_writing = false;

@@ -66,10 +66,10 @@ static enum code replace(const char *run_dir, const char *name, const char *byte
 		file_close(fd);
 	if (failed == 0)
 		return CODE_OK;
-	return error_set(error, CODE_SYSTEM, "cannot record what runs in %s: %s; %s", path,
-	                 uv_strerror(failed),
+	return error_set(error, CODE_SYSTEM, "cannot record what runs here in the file %s: %s; %s",
+	                 path, uv_strerror(failed),
 	                 failed == UV_EBUSY ? "stop the program that has the file open"
-	                                    : "make room, or set --run-dir");
+	                                    : "free some disk space, or set --run-dir");
 }
 
 enum code run_file_replace(const char *run_dir, const char *name, const char *bytes, size_t length,

@@ -93,7 +93,7 @@ static void close_queues(struct udp_socket *socket, size_t kept)
 
 static enum code refuse(int failed, struct error *error)
 {
-	return error_set(error, CODE_SYSTEM, "cannot listen for datagrams: %s",
+	return error_set(error, CODE_SYSTEM, "cannot listen for heartbeats over UDP: %s",
 	                 uv_strerror(failed));
 }
 
@@ -148,10 +148,10 @@ static void set_state(struct udp_socket *socket, const struct error *down)
 	const struct udp_settings *settings = &socket->settings;
 
 	if (down->code != CODE_OK && down->code != socket->down.code)
-		log_write(
-		    settings->log, LEVEL_WARNING,
-		    "%s; this member sends and receives no heartbeats there until this is resolved",
-		    down->text);
+		log_write(settings->log, LEVEL_WARNING,
+		          "%s; this member sends and receives no heartbeats at that address until "
+		          "this is resolved",
+		          down->text);
 	else if (down->code == CODE_OK && socket->down.code != CODE_OK)
 		log_write(settings->log, LEVEL_INFO, "%s is in use for heartbeats now",
 		          address_string(&settings->address).text);
@@ -217,7 +217,7 @@ static void examine_silent(struct udp_socket *socket, struct error *down)
 		if (!PLATFORM_UDP_OUTLASTS_ADDRESS)
 			close_queues(socket, 0);
 	if (down->code == CODE_OK && socket->traffic.read_error != 0)
-		(void)error_set(down, CODE_SYSTEM, "cannot receive datagrams at %s: %s",
+		(void)error_set(down, CODE_SYSTEM, "cannot receive UDP datagrams at %s: %s",
 		                address_string(&socket->settings.address).text,
 		                uv_strerror(socket->traffic.read_error));
 }

@@ -82,7 +82,8 @@ static void write_in_thread(uv_work_t *work)
 		error_set(error, CODE_SYSTEM, "%s: out of memory", writer->path);
 	else if (content->length > SMALL_BYTES &&
 	         file_room(directory) < content->length + FILE_RESERVE_BYTES)
-		error_set(error, CODE_TOO_LARGE, "%s: the disk is nearly full", writer->path);
+		error_set(error, CODE_TOO_LARGE, "%s: not written, because the disk is nearly full",
+		          writer->path);
 	else
 		error->code = file_replace(writer->path, (const uint8_t *)content->text,
 		                           content->length, error);

@@ -31,7 +31,7 @@ static struct edit_verdict judge(const struct options *options, const struct hos
 	if (file == NULL)
 		return (struct edit_verdict){
 		    .objection = EDIT_UNSAFE,
-		    .why.text = "the file has errors, which `failoverd check` lists"};
+		    .why.text = "the configuration file has errors, which `failoverd check` lists"};
 	struct edit edit = {.before = &applied->config, .after = &file->config};
 
 	edit_read_facts(&edit, options->state_dir, options->run_dir);

@@ -63,7 +63,9 @@ static void read_config(struct cleanup *cleanup, bool is_urgent)
 		return;
 	host_close(cleanup->host);
 	cleanup->host = NULL;
-	(void)fprintf(stderr, "failoverd: cleanup: continuing with the records in %s alone\n",
+	(void)fprintf(stderr,
+	              "failoverd: cleanup: no usable configuration; continuing with the run "
+	              "records in %s alone\n",
 	              quiet.run_dir);
 }
 
@@ -121,8 +123,8 @@ static enum code end_expired(struct cleanup *cleanup, struct error *error)
 	struct network *network = NULL;
 	const struct instant now = platform_now();
 	if (cleanup->memory == NULL) {
-		(void)printf(
-		    "no lease is recorded here; the next daemon stops everything that is left\n");
+		(void)printf("no lease is recorded on this host, so none is enforced; the next "
+		             "daemon stops everything that is left\n");
 		return CODE_OK;
 	}
 	if (validation_is_needed(cleanup->options->run_dir))
@@ -136,7 +138,8 @@ static enum code end_expired(struct cleanup *cleanup, struct error *error)
 		                         log);
 		if (!wait_again(instant_plus(now, span_ms(LIMIT_MS)), PAUSE_MS))
 			code = error_set(error, CODE_TIMEOUT,
-			                 "resource %s: still up although its lease has expired",
+			                 "resource %s: could not be stopped in time: still up "
+			                 "although its lease has expired",
 			                 overdue.resource);
 	}
 	network_close(network);
@@ -145,7 +148,7 @@ static enum code end_expired(struct cleanup *cleanup, struct error *error)
 	if (code == CODE_OK && cleanup->doubt.code != CODE_OK)
 		return error_set(error, cleanup->doubt.code, "%s", cleanup->doubt.text);
 	if (code == CODE_OK && cleanup->done == 0)
-		(void)printf("nothing is up here without a lease\n");
+		(void)printf("nothing is up here without a lease, so there is nothing to stop\n");
 	return code;
 }
 
@@ -167,11 +170,13 @@ static enum code end_worker(struct cleanup *cleanup, struct error *error)
 	struct error cause = {.text = "the process does not exit"};
 	while (!guard_host_end_orphan(&worker, &cause))
 		if (!wait_again(end, PAUSE_MS))
-			return error_set(error, CODE_TIMEOUT,
-			                 "process %" PRId64
-			                 ", a worker without a guard, cannot be killed: %s",
-			                 worker.pid, cause.text);
-	(void)snprintf(line, sizeof line, "process %" PRId64 ", a worker without a guard: killed",
+			return error_set(
+			    error, CODE_TIMEOUT,
+			    "process %" PRId64
+			    ", a worker left over from a dead daemon, cannot be killed: %s",
+			    worker.pid, cause.text);
+	(void)snprintf(line, sizeof line,
+	               "process %" PRId64 ", a worker left over from a dead daemon: killed",
 	               worker.pid);
 	print_line(cleanup, line);
 	return CODE_OK;

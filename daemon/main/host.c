@@ -34,7 +34,8 @@ static void print_findings(const struct findings *findings, const char *file)
 		(void)fprintf(stderr, "%s\n", line);
 	}
 	if (findings->count > kept)
-		(void)fprintf(stderr, "%s: and %u more\n", file, findings->count - kept);
+		(void)fprintf(stderr, "%s: and %u more errors or warnings\n", file,
+		              findings->count - kept);
 }
 
 /* Explains an unreadable file. The daemon says which permissions to set; a command tells its user
@@ -49,7 +50,8 @@ static void explain_denied(const char *path, const char *owner, const char *mode
 		(void)error_set(error, CODE_DENIED, "%s: user %s cannot read it: %s", path,
 		                self.name, platform_elevation_advice());
 	else
-		(void)error_set(error, CODE_DENIED, "%s: the daemon cannot read it: %s %s && %s %s",
+		(void)error_set(error, CODE_DENIED,
+		                "%s: the daemon cannot read it: to fix that, run %s %s && %s %s",
 		                path, owner, path, mode, path);
 }
 
@@ -90,16 +92,16 @@ static enum code check_access(const char *path, const char *place, struct error 
 	case WRITERS_TRUSTED:
 		break;
 	case WRITERS_GROUP:
-		(void)fprintf(
-		    stderr,
-		    "%s: warning: its group can change it, and so run programs here as root\n",
-		    path);
+		(void)fprintf(stderr,
+		              "%s: warning: the file's group can change the configuration, and so "
+		              "run programs here as root\n",
+		              path);
 		break;
 	case WRITERS_ALL:
-		return error_set(
-		    error, CODE_DENIED,
-		    "%s: every user can change it, and so run programs here as root: %s %s", path,
-		    advice, path);
+		return error_set(error, CODE_DENIED,
+		                 "%s: every user can change this configuration, and so run "
+		                 "programs here as root: %s %s",
+		                 path, advice, path);
 	}
 	return CODE_OK;
 }
@@ -196,7 +198,9 @@ enum exit_code host_open(struct host **host, const struct options *options)
 	key = read_key(*host, options->key);
 	config = read_config(*host, options, key == CODE_OK ? AS_MEMBER : AS_MEMBER_WITHOUT_KEY);
 	if (key == CODE_DENIED && options->may_lack_key) {
-		(void)fputs("failoverd: continuing without the key; the daemon has it\n", stderr);
+		(void)fputs("failoverd: continuing without this host's secret key, which only the "
+		            "daemon needs to read\n",
+		            stderr);
 		key = CODE_OK;
 	}
 	return key == CODE_OK && config == CODE_OK ? EXIT_DONE : EXIT_CONFIG;

@@ -101,7 +101,7 @@ static enum exit_code run_dns(const struct options *options)
 			return actions[i].action(&name) ? EXIT_DONE : EXIT_REFUSED;
 	if (code == CODE_OK)
 		(void)error_set(&error, CODE_INVALID,
-		                "expected start, stop, status, watch or try, not %s",
+		                "expected the action start, stop, status, watch or try, not %s",
 		                options->operands[0]);
 	(void)fprintf(stderr, "failoverd: dns: %s\n", error.text);
 	return EXIT_USAGE;
@@ -121,7 +121,7 @@ static enum exit_code run_health_port(const struct options *options)
 	uint32_t port = 0;
 	if ((is_trial || strcmp(options->operands[0], "serve") == 0
 	         ? value_number(options->operands[1], 1, UINT16_MAX, &port, &error)
-	         : error_set(&error, CODE_INVALID, "expected serve or try, not %s",
+	         : error_set(&error, CODE_INVALID, "expected the action serve or try, not %s",
 	                     options->operands[0])) != CODE_OK) {
 		(void)fprintf(stderr, "failoverd: health-port: %s\n", error.text);
 		return EXIT_USAGE;
@@ -142,7 +142,8 @@ static enum code take_words(const struct options *options, struct command *words
 	for (int i = 1; i < options->operand_count; i++) {
 		const size_t size = strlen(options->operands[i]) + 1;
 		if (words->length + size > sizeof words->words)
-			return error_set(error, CODE_TOO_LARGE, "the probe is too long");
+			return error_set(error, CODE_TOO_LARGE,
+			                 "the arguments of the probe are too long");
 		memcpy(words->words + words->length, options->operands[i], size);
 		words->length = (uint16_t)(words->length + size);
 		words->word_count++;

@@ -238,7 +238,7 @@ static enum code take_option(int argc, char **argv, int *at, struct options *opt
 		value = argv[++*at];
 	if (option->value != NULL && (value == NULL || value[0] == '\0'))
 		return error_set(error, CODE_INVALID, "%s needs a %s%s", option->name,
-		                 option->value, value != NULL ? ", not an empty word" : "");
+		                 option->value, value != NULL ? ", not an empty argument" : "");
 	if (option->check != NULL && option->check(value, error) != CODE_OK)
 		return error_wrap(error, "%s", option->name);
 	options->values[index] = option->value != NULL ? value : "";

@@ -210,7 +210,7 @@ class Daemon:
         ends = self.said("guard: the worker was killed") + self.said("guard: the worker exited")
         if len(ends) > self.deaths_caused:
             yield f"a worker of {self.name} ended by itself: {ends[-1]}"
-        losses = self.said("the guard of this process has died")
+        losses = self.said("the guard process, which supervises the daemon, has died")
         if len(losses) > self.guard_deaths_caused:
             yield f"a guard of {self.name} ended by itself: {losses[-1]}"
 

@@ -225,7 +225,7 @@ class TestWithLifetimes:
         cluster.said("web: released")
         log = cluster.alpha.daemon.text()
         assert "ended without releasing its roles" in log and "address removed" not in log
-        assert "web-ip: down; its lease expired while no daemon ran" in log
+        assert "web-ip: down; its lease expired while no daemon was running" in log
 
 
 class TestWithoutLifetimes:

@@ -141,7 +141,8 @@ def test_a_status_that_hangs_does_not_keep_the_owner_from_being_fenced(plugs):
     assert lab.journal()[1:] == ["status alpha hang", "off alpha hang"]
     lab.pull("alpha")
     lab.cluster.wait_up("web", "beta")
-    assert "no status" not in lab.cluster.log("beta")
+    for failure in ("no status", "no power status", "cannot query the power status"):
+        assert failure not in lab.cluster.log("beta")
 
 
 @pytest.mark.parametrize("secret", ['"in quotes"', "a blank "])

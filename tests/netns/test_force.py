@@ -51,7 +51,7 @@ def test_a_minority_is_forced_and_the_others_return(make, calm):
         plan
         == """\
 The voters will be: gamma
-Forcing quorum is not safe by itself: the others may be a majority, or hold a role without one.
+Forcing quorum is not safe by itself: the members left out may be a majority, or hold a role without one.
 These members must be off now, and start again with `failoverd run --join`: alpha, beta
 Guaranteed: no role has two owners, if that is so.
 Not guaranteed: anything, while one of those members runs without having been started with --join.
@@ -161,7 +161,7 @@ def test_half_of_the_voters_are_forced_while_the_others_live(make):
     wait_silent(cluster, "beta", "alpha")
     assert "must be off now" in force(cluster, "beta", "beta", "--others-are-off", "--dry-run")[1]
     code, _, err = force(cluster, "beta", "beta", "--reason", "x" * 70)
-    assert code == 1 and "the reason has 70 bytes" in err, err
+    assert code == 1 and "--reason has 70 bytes" in err, err
 
     code, out, err = force(cluster, "beta", "beta")
 

@@ -176,7 +176,9 @@ def test_a_worker_that_dies_five_times_moves_nothing_in_a_disarmed_cluster(make)
     cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
     cluster.must("alpha", "maintenance", "--cluster")
     kill_workers(cluster.members["alpha"].daemon, 5)
-    cluster.wait_log("alpha", "releasing everything that is up here; restarting the worker in 5 s")
+    cluster.wait_log(
+        "alpha", "stopping all resources that are up on this host; restarting the worker in 5 s"
+    )
     cluster.wait_up("web", "alpha", seen_by="alpha")
     assert "acquired" not in cluster.log("beta")
 
@@ -189,7 +191,9 @@ def test_the_guard_releases_when_no_worker_can_hand_over(make):
     daemon = cluster.members["alpha"].daemon
     daemon.deaths_caused = math.inf
     daemon.kill_worker()
-    cluster.wait_log("alpha", "releasing everything that is up here; restarting the worker in 5 s")
+    cluster.wait_log(
+        "alpha", "stopping all resources that are up on this host; restarting the worker in 5 s"
+    )
     cluster.wait_up("web", "beta", seen_by="beta")
     cluster.probe("web").wait_owner("beta")
 
@@ -253,7 +257,7 @@ def test_a_hung_worker_is_replaced_as_soon_as_a_stop_command_is_due(make, tmp_pa
     cluster.wait_for(
         lambda: not (tmp_path / "alpha").exists(), "the script is stopped", cluster.lease + 5
     )
-    assert daemon.said("stop commands are due")
+    assert daemon.said("unresponsive while resources must be stopped")
 
 
 def break_worker(cluster):
@@ -356,7 +360,7 @@ def test_the_guard_says_what_happens_when_no_worker_can_start(make, tmp_path):
     daemon.kill_guard(signal.SIGTERM)
     (tmp_path / "go").touch()
     cluster.wait_for(lambda: not daemon.is_running(), "the daemon ends")
-    assert daemon.said("address removed, because no worker is running")
+    assert daemon.said("address removed, because the daemon's worker is not running")
     assert daemon.said("no secret key; restore it")
     assert not daemon.said("handing all roles over")
     assert daemon.program.wait_end(10) == 0
@@ -383,7 +387,7 @@ def test_a_second_signal_ends_a_cleanup_that_hangs_and_names_what_is_left(make, 
 
     cluster.wait_for(has_ended, "the daemon ends")
     (tmp_path / "go").touch()
-    assert daemon.said("guard: the cleanup was killed by signal 9")
+    assert daemon.said("guard: the cleanup process was killed by signal 9")
     assert daemon.said("guard: resource app: could not be stopped")
     assert daemon.program.wait_end(10) == 1
 

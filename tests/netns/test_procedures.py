@@ -515,6 +515,6 @@ def test_a_stop_names_the_followers_that_stop_too(make):
     )
 
     assert cluster.must(B, "stop", "db").splitlines()[:-1] == [
-        "web: stops: it follows db",
-        "cache: stops: it follows web",
+        "web: stops too, because it must run with role db",
+        "cache: stops too, because it must run with role web",
     ]

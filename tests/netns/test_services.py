@@ -78,7 +78,9 @@ def test_a_role_that_fails_everywhere_is_tried_until_it_runs(make, tmp_path):
     code, _, _ = cluster.command("w1", "status")
     assert code == 3
     cluster.wait_for(
-        lambda: "next attempt on this node in " in cluster.command("alpha", "status", "web")[1],
+        lambda: (
+            "this node tries the role again in " in cluster.command("alpha", "status", "web")[1]
+        ),
         "the wait is counted down",
     )
 
@@ -183,7 +185,7 @@ def test_a_host_that_cannot_stop_a_failed_resource_reboots_if_that_helps(make, t
     # The guard may have started one more worker as the namespace ended, which renames the file.
     (reason,) = (alpha.directory / "state").glob("last-escalation*")
     assert reason.read_text().startswith(
-        "web: cannot be stopped, so no other node can take it over: "
+        "web: the role cannot be stopped, so no other node can take it over: "
     )
     assert cluster.said_anywhere("lease expired") == []
 

@@ -64,7 +64,8 @@ def test_status_tells_whose_vote_the_share_holds_and_when_it_has_lost_it(directo
     for name in cluster.nodes:
         cluster.wait_for(
             lambda: (
-                "web: its vote is given to alpha" in cluster.command(name, "status", "share")[1]
+                "role web: this witness has given its vote to node alpha"
+                in cluster.command(name, "status", "share")[1]
             ),
             f"{name} tells the holder",
         )
@@ -99,7 +100,7 @@ def test_a_store_that_went_backwards_gives_no_node_a_vote(share):
     share.store.back_up()
     share.make_needed()
     cluster.wait_for(
-        lambda: "given to alpha" in cluster.command("beta", "status", "share")[1],
+        lambda: "given its vote to node alpha" in cluster.command("beta", "status", "share")[1],
         "beta has read a later version",
     )
     share.store.restore()

@@ -243,7 +243,7 @@ def test_a_node_is_not_unfenced_while_a_stray_of_the_role_runs_there(disk):
 
     cluster.heal()
 
-    lab.wait_why_not("alpha", "not unfenced: a resource runs here without its role")
+    lab.wait_why_not("alpha", "not unfenced: a resource runs on this node without its role")
     assert cluster.holds_for(2, lambda: lab.keys() == ["beta"])
     (lab.place / "alpha.runs").unlink()
     cluster.wait_for(lambda: lab.keys() == ["alpha", "beta"], "alpha is unfenced")
@@ -276,7 +276,7 @@ def test_a_node_that_returns_looks_for_strays_before_it_is_unfenced(disk, absenc
 
     assert cluster.holds_for(cluster.promise + 1, lambda: lab.keys() == ["beta"])
     (lab.place / "alpha.slow").unlink()
-    lab.wait_why_not("alpha", "not unfenced: a resource runs here without its role")
+    lab.wait_why_not("alpha", "not unfenced: a resource runs on this node without its role")
     assert lab.keys() == ["beta"]
 
 

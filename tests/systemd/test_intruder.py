@@ -225,8 +225,8 @@ def test_records_forged_by_the_account_of_the_daemon_do_not_mislead_root(web, in
         assert as_user(web, "failoverd", f"ln -s {PLACE}/victim /run/failoverd/new-left")[0] == 0
 
         code, out, error = shell.run(web.program, "cleanup")
-        assert code != 0 and "the record may be forged" in error, out + error
-        assert "resource forged-unit: not killing its recorded unit" in out
+        assert code != 0 and "the run record may be forged" in error, out + error
+        assert "resource forged-unit: not killing the systemd unit" in out
         assert f"resource unmarked: an earlier daemon left process {real}: killed" in out
         assert [process.pid for process in shell.processes("bystander.service")] == [pid]
         assert shell.must("cat", f"{PLACE}/victim") == "for root"

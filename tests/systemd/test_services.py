@@ -276,7 +276,7 @@ def test_services_of_an_owner_that_is_cut_off_end_before_others_start(services):
 
 def test_services_of_an_owner_whose_worker_hangs_end_before_others_start(services):
     """Fault 3: a kill is not enough, because systemd would start one of them again."""
-    replaced = "the worker is unresponsive, and stop commands are due"
+    replaced = "the worker is unresponsive while resources must be stopped"
     before = services.log("alpha").count(replaced)
     worker = services.worker("alpha")
     services.signal("alpha", signal.SIGSTOP, worker)

@@ -151,7 +151,7 @@ START_TEST(a_refused_target_is_named_with_what_to_do)
 	answer.verdict = VERDICT_UNFIT;
 	answer.detail = 200; /* of a later version */
 	verdict_text(&setup, &about, &answer, text);
-	ck_assert_str_eq(text, "beta cannot acquire ledger: it is not ready");
+	ck_assert_str_eq(text, "beta cannot acquire ledger: the node is not ready");
 }
 END_TEST
 

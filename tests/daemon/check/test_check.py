@@ -350,7 +350,7 @@ def test_a_missing_configuration_is_told(host):
 def test_a_configuration_that_everybody_can_write_is_refused(host, command):
     host.config.chmod(0o646)
     result = failoverd(command, *host.options())
-    assert result.code == CONFIG and "every user can change it" in result.err
+    assert result.code == CONFIG and "every user can change this configuration" in result.err
 
 
 @pytest.mark.parametrize("name", ["named", "real", "real/below"])
@@ -370,7 +370,7 @@ def test_so_is_one_that_everybody_can_replace(host, name):
 def test_a_configuration_that_its_group_can_write_is_a_warning(host):
     host.config.chmod(0o664)
     result = host.check()
-    assert result.code == DONE and "its group can change" in result.err
+    assert result.code == DONE and "the file's group can change" in result.err
 
 
 def fenced(host, agent):

@@ -225,7 +225,10 @@ def test_a_role_waits_for_the_newest_copy_until_the_loss_is_accepted(pair):
         plan,
     )
     assert pair.calls(beta, "create") == []
-    assert pair.must(w1, *command, "--wait") == plan + "web continues from the copy on beta\n"
+    assert (
+        pair.must(w1, *command, "--wait")
+        == plan + "web continues from the copy of its data on beta\n"
+    )
     assert pair.is_primary(beta)
     pair.shows(
         beta,
@@ -410,7 +413,7 @@ def test_a_move_waits_while_its_target_catches_up(pair):
         refusal(w1, "drain", "alpha"),
     )
     assert re.search(
-        f"has not moved within 1s: the copy on beta is {behind}",
+        f"has not moved within 1s: the replica on beta is {behind}",
         refusal(w1, "move", "web", "beta", "--timeout", "1s"),
     )
     assert pair.must(w1, "move", "web", "beta", "--dry-run") == "web: beta\n"
@@ -443,7 +446,7 @@ def test_a_move_to_a_broken_copy_is_refused_with_its_reason(pair):
     alpha, beta, w1 = pair.start().seed().cluster.members
     pair.says(beta, "s/state=.*/state=broken\\ndetail=bad block/")
     until(lambda: pair.copy(beta)["detail"], "the detail arrives")
-    assert "web stays where it is: the copy on beta is broken: bad block" in refusal(
+    assert "web stays where it is: the replica on beta is broken: bad block" in refusal(
         w1, "move", "web", "beta"
     )
     assert pair.calls(alpha, "demote") == []
@@ -622,7 +625,10 @@ def test_a_reload_is_refused_by_a_driver_without_it_and_names_a_node_that_it_mis
     pair.says(pair.alpha, "$areloadable=yes")
     pair.start().seed()
     result = pair.w1.ask("restart", "db", "--reload")
-    assert result.returncode == REFUSED and "the driver on beta cannot reload" in result.stderr
+    assert (
+        result.returncode == REFUSED
+        and "driver on beta does not support reloading" in result.stderr
+    )
     pair.cut_power(pair.beta)
     until(lambda: pair.copy(pair.beta)["reason"] == "unreachable", "beta is lost")
     result = pair.w1.ask("restart", "db", "--reload")

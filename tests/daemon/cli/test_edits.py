@@ -159,7 +159,7 @@ def test_a_start_applies_a_harmless_edit_and_survives_a_broken_one(hosts):
     hosts.edit(beta, ("release = 200ms", "release = 250ms"))
     assert in_use(beta.start().ready()) != before and not refusals(beta)
     hosts.edit(beta, ("release = 200ms", "release = soon"))
-    assert_start_refuses(beta, "the file has errors")
+    assert_start_refuses(beta, "the configuration file has errors")
 
 
 def test_a_start_applies_the_correction_of_a_file_with_which_it_has_failed(hosts):

@@ -78,7 +78,10 @@ def test_keys_choose_open_and_sort(terminal):
 
 def test_a_small_terminal_shows_the_top_and_scrolls(terminal):
     terminal.press("Enter")
-    until(lambda: "nodes, as the role lists them" in terminal.shown(), "a role is open")
+    until(
+        lambda: "nodes, in the order in which the role lists them" in terminal.shown(),
+        "a role is open",
+    )
     terminal.run("resize-window", "-x", "40", "-y", "6")
     until(lambda: terminal.shown().startswith("role web: up on alpha"), "it fits")
     assert terminal.shown().splitlines()[-1].startswith("q quit")

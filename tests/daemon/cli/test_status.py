@@ -250,7 +250,7 @@ def test_status_of_a_role_shows_its_nodes_and_resources(cluster):
         "alpha            owner",
         "beta             ready",
         "app              process     up",
-        "vote of this member: alpha",
+        "vote of this member: promised to node alpha",
     ]:
         assert words in text
 

@@ -104,7 +104,7 @@ def make_family(cluster):
 def test_stop_and_start_name_followers_shared_resources_and_roles_that_make_room(family):
     said = come_true(family, "stop", "web")
     assert listed(said, "stop") == done(family, "stop") == {"app", "smtp"}
-    assert "mail would stop on alpha: it follows web." in said
+    assert "mail would stop on alpha, because it must run with role web." in said
     assert "The resource disk would keep running for role files." in said
     assert "batch would start on alpha." in said
     assert foretell(family, "stop", "web") == "web is already stopped\n"
@@ -142,7 +142,7 @@ def test_dry_runs_change_nothing_and_are_refused_like_their_commands(family):
         ):
             assert foretell(family, *words.split(), member=member)
     request = {"verb": "move", "role": "web", "node": "beta", "dry_run": True}
-    assert "has no dry run" in family.w1.say(json.dumps(request).encode() + b"\n")
+    assert "does not support --dry-run" in family.w1.say(json.dumps(request).encode() + b"\n")
     status = family.alpha.status()
     assert status["maintenance"] is None and "maintenance" not in str(status["risks"])
     assert (places(family.w1), acts(family)) == (before, [])
@@ -202,7 +202,7 @@ def test_clear_warns_that_it_vouches_for_a_failed_stop(cluster):
     try:
         assert result.returncode == REFUSED and "web may still run" in result.stderr, result
         said = foretell(cluster, "clear", "web", "alpha")
-        assert "web may still run on alpha. This would confirm" in said
+        assert "web may still run on alpha. This command would declare the role down" in said
         result = cluster.w1.ask("clear", "web")
         assert result.returncode == REFUSED and "`failoverd clear web alpha`" in result.stderr
     finally:
@@ -211,13 +211,13 @@ def test_clear_warns_that_it_vouches_for_a_failed_stop(cluster):
 
 def test_maintenance_names_what_is_unprotected_and_its_end_what_starts(family):
     said = foretell(family, "maintenance", "web", "--for=2h")
-    assert "Failures of disk would be ignored for files, too." in said
+    assert "Failures of the shared resource disk would be ignored for role files, too." in said
     assert re.search(r"would end by itself after 2h, at \w+ +\d+ \d\d:\d\d:\d\d ", said), said
     assert "web would not move either" in foretell(family, "maintenance", "mail")
     assert foretell(family, "maintenance", "web", "--end") == "web is not in maintenance.\n"
     do(family, "maintenance", "web")
     until(lambda: family.w1.status()["roles"][0]["maintenance_ms"], "w1 knows of it")
-    assert "would count again" in come_true(family, "maintenance", "web", "--end")
+    assert "would be acted on again" in come_true(family, "maintenance", "web", "--end")
     assert "web would stay down if alpha is lost." in come_true(family, "maintenance", "--cluster")
     family.alpha.kill()
     until(lambda: not any(places(family.w1).values()), "no node takes over")

@@ -66,9 +66,9 @@ def test_a_standby_and_a_witness_show_the_resources_of_the_owner(cluster):
         assert (app["name"], app["type"], app["critical"]) == ("app", "process", True)
         assert app["detail"] is None and app["since_ms"] < 60000 and app["ago_ms"] < 5000
     text = cluster.beta.ask("status", "web").stdout
-    assert "resources on alpha, as it reports" in text
+    assert "resources on alpha, as reported by that node" in text
     assert re.search(r"^  app +process +up +", text, re.M), text
-    assert "as it reports" not in cluster.alpha.ask("status", "web").stdout
+    assert "as reported by that node" not in cluster.alpha.ask("status", "web").stdout
 
 
 def differing_fields(value, schema, path="status"):
@@ -213,7 +213,10 @@ def test_a_paused_node_is_refused_as_target_until_it_is_resumed(cluster):
 def test_a_role_in_maintenance_stays_where_it_is(cluster):
     cluster.start().owned("alpha")
     result = cluster.alpha.ask("maintenance", "web", "--for", "1h", "--reason", "new disks")
-    assert (result.returncode, result.stdout) == (DONE, "failures of web are ignored for 1h\n")
+    assert (result.returncode, result.stdout) == (
+        DONE,
+        "in maintenance: failures of web are ignored for 1h\n",
+    )
     assert any(
         "web is in maintenance for another" in w and "new disks" in w
         for w in cluster.alpha.status()["risks"]
@@ -238,7 +241,7 @@ def test_any_member_begins_and_ends_a_maintenance(cluster):
         result = cluster.w1.ask("maintenance", name, "--for", "1h", "--reason", "für Müller")
         assert (result.returncode, result.stdout) == (
             DONE,
-            f"failures of {name} are ignored for 1h\n",
+            f"in maintenance: failures of {name} are ignored for 1h\n",
         ), result
         assert [text.split()[0] for text in risks() if "für Müller" in text] == [name]
         assert cluster.beta.ask("maintenance", name, "--end").returncode == DONE

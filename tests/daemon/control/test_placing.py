@@ -138,12 +138,16 @@ def test_status_of_a_role_ranks_each_node(cluster):
         )
 
     cluster.start().owned("alpha")
-    explains(" alpha owner\n beta ready, would acquire it next\n")
+    explains(" alpha owner\n beta ready, would acquire the role next\n")
     assert cluster.w1.ask("stop", "web").returncode == DONE
     stopped = "; stopped by an operator;"
-    explains(stopped, " alpha ready, would acquire it next\n beta ready, but listed later\n")
+    explains(
+        stopped,
+        " alpha ready, would acquire the role next\n"
+        " beta ready, but comes later in the role's list of nodes\n",
+    )
     assert cluster.w1.ask("drain", "--keep-roles", "alpha").returncode == DONE
-    explains(stopped, " alpha not ready: paused\n beta ready, would acquire it next\n")
+    explains(stopped, " alpha not ready: paused\n beta ready, would acquire the role next\n")
     assert cluster.w1.ask("status", "wbe").returncode == REFUSED
 
 

@@ -64,7 +64,7 @@ def test_watchers_leave_room_for_commands(cluster):
     several = [watching(alpha) for _ in range(9)]
     answers = [next(documents) for documents in several]
     assert [answer.get("ok") for answer in answers] == [None] * 8 + [False]
-    assert answers[8]["error"] == "too many clients watch the status"
+    assert answers[8]["error"] == "too many clients are watching the status; try again later"
     assert alpha.status()["self"] == "alpha"
     several[0].close()
     until(lambda: "self" in next(watching(alpha)), "there is room again")

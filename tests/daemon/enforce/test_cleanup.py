@@ -65,7 +65,7 @@ def test_cleanup_ends_a_worker_without_a_guard_first(cluster):
     cluster.alpha.process = None
     result = cleanup(cluster.alpha)
     assert result.returncode == DONE
-    assert f"process {worker}, a worker without a guard: killed" in result.stdout
+    assert f"process {worker}, a worker left over from a dead daemon: killed" in result.stdout
     assert not runs(worker) and not runs(pid)
 
 
@@ -78,7 +78,7 @@ def test_cleanup_goes_by_its_notes_where_the_configuration_is_broken(cluster):
     cluster.config.with_suffix(".ini.applied").unlink(missing_ok=True)  # or `cleanup` uses it
     result = cleanup(cluster.alpha)
     assert result.returncode == DONE and not runs(pid)
-    assert "cleanup: continuing with the records in" in result.stderr
+    assert "no usable configuration; continuing with the run records in" in result.stderr
     cluster.config.write_text(good)
     cluster.beta.ready()
 
@@ -100,7 +100,7 @@ def test_expired_leaves_alone_what_has_a_lease(cluster):
             cluster.alpha.kill()
         result = cleanup(cluster.alpha, "--expired")
         assert result.returncode == DONE and runs(pid)
-        assert result.stdout == "nothing is up here without a lease\n"
+        assert result.stdout == "nothing is up here without a lease, so there is nothing to stop\n"
 
 
 def test_expired_ends_what_has_no_lease_any_more(cluster):
@@ -117,4 +117,4 @@ def test_expired_ends_what_has_no_lease_any_more(cluster):
 def test_expired_needs_neither_a_configuration_nor_anything_left(cluster, tmp_path):
     result = cluster.alpha.command("cleanup", "--expired", "--run-dir", tmp_path / "nowhere")
     assert result.returncode == DONE and not result.stderr
-    assert result.stdout.startswith("no lease is recorded here")
+    assert result.stdout.startswith("no lease is recorded on this host")

@@ -219,7 +219,10 @@ def test_a_worker_whose_guard_dies_starts_another_which_replaces_it(alpha):
     guard = alpha.status()["guard"]
     assert guard["pid"] == guard_of(alpha) != alpha.guard and guard["watches"]
     assert second != alpha.first
-    assert f"process {alpha.first} is the worker of an earlier guard: killing it" in alpha.log
+    assert (
+        f"process {alpha.first} is a worker left over from an earlier run of the daemon: killing it"
+        in alpha.log
+    )
     alpha.process = None
     end_stranger(guard["pid"])
     assert not runs(second)

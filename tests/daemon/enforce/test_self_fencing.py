@@ -48,7 +48,9 @@ def test_a_node_without_the_watchdog_it_requires_votes_and_owns_nothing(cluster)
         "is none"
     )
     assert status["roles"][0]["owner"] is None
-    assert cluster.alpha.log.count("watchdog: required, but cannot be used") == 1
+    assert (
+        cluster.alpha.log.count("watchdog: required by the configuration, but cannot be used") == 1
+    )
 
 
 def test_a_node_without_the_watchdog_it_would_like_owns_and_says_so(cluster):

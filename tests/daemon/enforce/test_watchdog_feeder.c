@@ -230,7 +230,7 @@ START_TEST(only_a_confirmation_keeps_it_from_resetting_the_host)
 	pass(3000);
 	struct instant resets = instant_plus(host.fed, span_ms(2000));
 	ck_assert(!instant_before(instant_plus(sent, span_ms(2250)), resets));
-	said_something_like("because no majority has confirmed this owner");
+	said_something_like("because no majority has confirmed this node as owner");
 }
 END_TEST
 
@@ -255,8 +255,8 @@ START_TEST(a_device_that_is_required_and_fails_allows_nothing)
 	open_with(USE_REQUIRED, LAN);
 	host.trouble = "Device or resource busy";
 	watchdog_feeder_turn(&host.feeder);
-	said("error watchdog: required, but cannot be used: /dev/dog: cannot open it: Device or "
-	     "resource busy\n");
+	said("error watchdog: required by the configuration, but cannot be used: /dev/dog: cannot "
+	     "open it: Device or resource busy\n");
 	ck_assert_str_eq(watchdog_feeder_obstacle(&host.feeder),
 	                 "/dev/dog: cannot open it: Device or resource busy");
 	ck_assert(!watchdog_feeder_works(&host.feeder));

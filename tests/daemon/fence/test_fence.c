@@ -75,7 +75,7 @@ START_TEST(agent_that_says_off_and_then_on_has_failed)
 	struct fence_fixture *lab = fence_fixture_open();
 	fence_fixture_fake(lab, BETA, "lie", PLENTY_MS);
 	run(lab, BETA);
-	expect(lab, false, "off: the agent reported success, but its status is on");
+	expect(lab, false, "off: the agent reported success, but the node's status is still on");
 	fence_fixture_close(lab);
 }
 END_TEST
@@ -107,7 +107,7 @@ START_TEST(agent_that_crashes_has_failed)
 	struct fence_fixture *lab = fence_fixture_open();
 	fence_fixture_fake(lab, BETA, "crash", PLENTY_MS);
 	run(lab, BETA);
-	expect(lab, false, "off: killed by signal 11");
+	expect(lab, false, "off: the agent was killed by signal 11");
 	fence_fixture_close(lab);
 }
 END_TEST
@@ -180,7 +180,7 @@ START_TEST(ten_megabytes_of_output_are_not_kept)
 	run(lab, BETA);
 	expect(lab, true, "powered off and verified");
 	ck_assert_uint_lt(lab->said_count, 200);
-	ck_assert_ptr_nonnull(strstr(lab->said, "further output is omitted\n"));
+	ck_assert_ptr_nonnull(strstr(lab->said, "further output of the fence agent is omitted\n"));
 	fence_fixture_close(lab);
 }
 END_TEST
@@ -381,7 +381,7 @@ START_TEST(node_without_a_section_is_refused)
 	struct fence_fixture *lab = fence_fixture_open();
 	struct error error;
 	ck_assert_int_eq(fence_start(lab->fence, &lab->config, BETA, &error), CODE_NOT_FOUND);
-	ck_assert_str_eq(error.text, "no section [fence beta]");
+	ck_assert_str_eq(error.text, "the configuration has no section [fence beta]");
 	ck_assert_int_eq(fence_limit(&lab->config, BETA).ns, 0);
 	fence_fixture_fake(lab, BETA, "well", 1500);
 	fence_fixture_fake(lab, BETA, "well", 500);

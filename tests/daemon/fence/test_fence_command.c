@@ -17,11 +17,11 @@ static const struct {
 	const char *text;
 } rows[] = {
     {"/bin/test 'a b' = 'a b'", "/bin/echo off", true, true, "powered off and verified"},
-    {"/bin/true", "/bin/echo no route", true, false, "last line is not \"off\": ***"},
-    {"/bin/true", "/bin/true", true, false, "last line is not \"off\""},
+    {"/bin/true", "/bin/echo no route", true, false, "output is not \"off\": ***"},
+    {"/bin/true", "/bin/true", true, false, "output is not \"off\""},
     {"/bin/true", NULL, false, true, "not verified"},
     {"/bin/false", "/bin/true", true, false, "off: exited with status 1"},
-    {"/bin/true", "/bin/false", true, false, "its status is on"},
+    {"/bin/true", "/bin/false", true, false, "status is still on"},
     {"/bin/true", "/bin/sh -c 'exit 2'", true, false, "status: exited with status 2"},
     {"/bin/true", NULL, true, false, "`is_off = COMMAND` is missing"},
     {"/no/such", "/bin/true", true, false, "off: no program /no/such"},

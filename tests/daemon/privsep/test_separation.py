@@ -208,7 +208,7 @@ def test_the_guard_kills_a_service_of_root_when_the_worker_hangs(alpha):
     drop_script(alpha)
     service = service_of(alpha)
     os.kill(alpha.worker, signal.SIGSTOP)
-    until(lambda: "app: processes killed, because its lease" in alpha.log, "the guard acts")
+    until(lambda: "app: processes killed, because the role's lease" in alpha.log, "the guard acts")
     assert not runs(service)
 
 

@@ -98,7 +98,7 @@ def test_the_end_of_a_maintenance_names_those_that_remain(cluster):
         assert alpha.ask("maintenance", name).returncode == DONE
         result = alpha.ask("maintenance", other, "--end")
         assert result.returncode == REFUSED and warned(alpha, name), result
-        assert f"{other} has no maintenance of its own" in result.stderr
+        assert f"{other} is not itself in maintenance" in result.stderr
         assert f"`failoverd maintenance {name} --end`" in result.stderr
         assert alpha.ask("maintenance", other).returncode == DONE
         result = alpha.ask("maintenance", other, "--end")

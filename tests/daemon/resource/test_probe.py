@@ -149,7 +149,7 @@ def test_a_private_key_that_cannot_be_used_is_refused(tmp_path):
     code, text = probe("key", tmp_path / "app.pem", *certificate)
     assert code == REFUSED and "no private key" in text, text
     code, text = probe("key", tmp_path / "none.key", *certificate)
-    assert code == REFUSED and text == f"there is no {tmp_path / 'none.key'}", text
+    assert code == REFUSED and text == f"the file {tmp_path / 'none.key'} does not exist", text
 
 
 def reply(text, status="200 OK"):
