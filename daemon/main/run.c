@@ -136,8 +136,8 @@ static enum exit_code run_worker(struct host *host, const struct options *option
 	                                             : WRITERS_OF_ONE);
 	if (code == CODE_OK && fresh)
 		code = error_set(&error, CODE_DAMAGED,
-		                 "%s: the guard uses a different run directory; was it removed? "
-		                 "Restart the daemon",
+		                 "the worker and its guard process no longer share the run "
+		                 "directory %s; was it removed? Restart the daemon",
 		                 options->run_dir);
 	if (code != CODE_OK) {
 		host_close(host);
@@ -261,8 +261,8 @@ static enum exit_code run(const struct options *options)
 		if (result == EXIT_CONFIG) {
 			(void)fputs("failoverd: run: refused; nothing was started\n", stderr);
 			host_log_write(EVENT_ID_REFUSED, LEVEL_ERROR,
-			               "configuration or key refused; nothing was started: "
-			               "`failoverd check` says why");
+			               "failoverd was not started, because its configuration or "
+			               "key cannot be used: `failoverd check` says why");
 		}
 		/* Clean up even if a running guard has re-executed itself as this program, since it
 		 * cannot go back. */

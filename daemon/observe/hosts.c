@@ -172,10 +172,11 @@ static void refuse_for_clock(struct hosts *hosts, struct instant now)
 		if (is_refused == hosts->is_refused[r])
 			continue;
 		hosts->is_refused[r] = is_refused;
-		hosts->settings.fitness(
-		    hosts->settings.context, r, FIT_CLOCK,
-		    is_refused ? "the clock of this host is further off than clock_refuse allows"
-			       : NULL);
+		hosts->settings.fitness(hosts->settings.context, r, FIT_CLOCK,
+		                        is_refused
+		                            ? "the clock of this host differs from the other "
+		                              "members' clocks by more than clock_refuse allows"
+		                            : NULL);
 	}
 }
 
@@ -329,7 +330,7 @@ bool hosts_version_sentence(const struct hosts *hosts, uint8_t member, struct in
 	if (latest == NULL)
 		return false;
 	(void)snprintf(out, HOSTS_SENTENCE_BYTES,
-	               "%s still runs failoverd %s, and %s %s: upgrade %s", name,
+	               "%s still runs failoverd %s, while %s runs %s: upgrade %s", name,
 	               heard->report.version, on, latest, name);
 	return true;
 }

@@ -132,17 +132,18 @@ static enum code check_peer(const struct remote *remote, uint8_t member, struct 
 		return CODE_OK;
 	if (!peer.is_heard && mismatch != REFUSAL_NONE)
 		return error_set(error, CODE_NOT_FOUND,
-		                 "it is unreachable, and its datagrams are refused (%s)",
+		                 "the member is unreachable, and its datagrams are refused (%s)",
 		                 refusal_advice(mismatch));
 	if (!peer.is_heard && peer.is_leaving)
-		return error_set(error, CODE_NOT_FOUND, "the member was shut down");
+		return error_set(error, CODE_NOT_FOUND, "the daemon on that member was shut down");
 	if (!peer.is_heard)
 		return error_set(error, CODE_NOT_FOUND,
-		                 "it is unreachable: is its daemon running, and the UDP "
-		                 "port open between the two?");
+		                 "the member is unreachable: is its daemon running, and the UDP "
+		                 "port open between the two hosts?");
 	if (!peer.is_reachable)
 		return error_set(error, CODE_NOT_FOUND,
-		                 "it is heard, but does not hear this member");
+		                 "heartbeats pass one way only: that member is heard, but does not "
+		                 "hear this member");
 	return CODE_OK;
 }
 
@@ -335,12 +336,13 @@ static void give_up(struct remote *remote, struct fetch *fetch)
 	char why[WHY_BYTES];
 
 	if (fetch->bytes == NULL)
-		(void)snprintf(why, sizeof why,
-		               "no answer in time: is it busy, or the path's MTU below 1280?");
+		(void)snprintf(
+		    why, sizeof why,
+		    "the member did not answer in time: is it busy, or the path's MTU below 1280?");
 	else
 		(void)snprintf(why, sizeof why,
-		               "%zu of %zu pieces of the answer are missing: is the path slow, or "
-		               "its MTU below 1280?",
+		               "%zu of %zu pieces of the member's answer are missing: is the "
+		               "network slow, or its MTU below 1280?",
 		               fetch->missing, pieces_of(fetch->length));
 	end(remote, fetch, why);
 }

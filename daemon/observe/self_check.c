@@ -244,10 +244,10 @@ static void check_own_libraries(struct self_check *check)
 
 	if (!library_is_replaced_here(file))
 		return;
-	(void)snprintf(
-	    text, sizeof text,
-	    "the daemon still uses %s, which was replaced: run `failoverd reload --keep-config`",
-	    file);
+	(void)snprintf(text, sizeof text,
+	               "the daemon still uses %s, an old library that was replaced: run `failoverd "
+	               "reload --keep-config`",
+	               file);
 	add_finding(check, false, true, text);
 }
 
@@ -271,8 +271,9 @@ static void on_ended(void *context, const struct program_end *end)
 	if (is_complete || is_unusable)
 		check->ended_at = check->tried_at;
 	else
-		add_finding(check, false, true,
-		            "the check of this host did not finish: see `failoverd check` there");
+		add_finding(
+		    check, false, true,
+		    "the periodic check of this host did not finish: see `failoverd check` there");
 	check_own_libraries(check);
 	check->reported = check->next;
 	judge_roles(check, is_complete);

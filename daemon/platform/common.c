@@ -42,14 +42,16 @@ void harden(char *lacking, size_t size)
 static enum code check_line(const char *path, const char *line, size_t length, struct error *error)
 {
 	if (length == 0)
-		return error_set(error, CODE_INVALID, "%s: contains no secret", path);
+		return error_set(error, CODE_INVALID,
+		                 "%s: the file contains no secret: it is empty", path);
 	if (length >= 2 && memcmp(line, "\xff\xfe", 2) == 0)
 		return error_set(error, CODE_INVALID, "%s: the file is in UTF-16; save it as UTF-8",
 		                 path);
 	for (size_t i = 0; i < length; i++)
 		if ((unsigned char)line[i] < ' ' || line[i] == 0x7f)
 			return error_set(error, CODE_INVALID,
-			                 "%s: expected one line of printable characters", path);
+			                 "%s: a secret must be one line of printable characters",
+			                 path);
 	return CODE_OK;
 }
 
@@ -66,7 +68,8 @@ static enum code take_line(const char *path, char *secret, size_t size, size_t g
 	if (end < got && end > 0 && secret[end - 1] == '\r')
 		end--;
 	if (end == size)
-		return error_set(error, CODE_INVALID, "%s: a secret has at most %zu characters",
+		return error_set(error, CODE_INVALID,
+		                 "%s: the secret is too long: at most %zu characters are allowed",
 		                 path, size - 2);
 	if (end >= sizeof mark - 1 && memcmp(secret, mark, sizeof mark - 1) == 0) {
 		end -= sizeof mark - 1;
@@ -161,8 +164,8 @@ enum code file_failure(struct error *error, const char *path, const char *what, 
 	if (failed == UV_EFTYPE)
 		return error_set(error, CODE_INVALID, "%s: not a regular file", path);
 	if (failed == UV_ELOOP)
-		return error_set(error, CODE_DENIED, "%s: refusing to follow a link: remove it",
-		                 path);
+		return error_set(error, CODE_DENIED,
+		                 "%s: refusing to follow a symbolic link: remove it", path);
 	if (failed == UV_EBUSY)
 		return error_set(
 		    error, CODE_SYSTEM,

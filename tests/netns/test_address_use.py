@@ -44,7 +44,8 @@ def test_a_stranger_with_the_address_of_a_stopped_role_is_named_and_prevents_no_
         cluster.wait_for(lambda r=role: not cluster.watch.standing(r.address), "it is down")
         stranger.ip(f"addr add {role.vip} dev eth0{' nodad' if ':' in role.vip else ''}")
     expected = [
-        f"{role.name}-ip: {role.address} {IN_USE} {station} while its role has no owner"
+        f"{role.name}-ip: {role.address} {IN_USE} {station}, "
+        "although no node owns the role of this address"
         for role in roles
     ]
 

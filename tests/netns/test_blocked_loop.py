@@ -26,7 +26,7 @@ def test_a_hung_starter_costs_no_lease(scene):
     os.kill(starter_of(cluster.members["alpha"].daemon.worker), signal.SIGSTOP)
     cluster.members["alpha"].daemon.deaths_caused += 1
     scene.crash("mta")
-    cluster.wait_log("alpha", "the starter has died or hangs", since)
+    cluster.wait_log("alpha", "launches programs, has died or hangs", since)
     cluster.wait_for(lambda: any("mta start" in line for line in scene.events()), "mta restarts")
     scene.stays()
     assert ownership(cluster, "web") == before

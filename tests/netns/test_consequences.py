@@ -30,7 +30,10 @@ def test_an_optional_address_without_carrier_neither_moves_nor_bars_its_role(mak
     for name, host in zip(cluster.nodes, hosts):
         host.ip("link set cable down")
         cluster.wait_log(name, "interface spare is down or has no carrier", timeout=PATIENCE)
-    warning = "backup: the role runs without it: interface spare is down or has no carrier"
+    warning = (
+        "backup: this optional resource is not up, and the role runs without it: "
+        "interface spare is down or has no carrier"
+    )
     assert warning in " ".join(cluster.command("alpha", "status")[1].split())
     assert (cluster.owner("web"), cluster.status("alpha").epoch("web")) == ("alpha", epoch)
 

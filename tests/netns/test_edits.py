@@ -518,7 +518,7 @@ def test_a_role_whose_new_address_waits_for_another_node_is_not_up(scene):
     scene.reload("beta")
     cluster.wait_for(
         lambda: any(
-            "mail is not up on beta: address is starting" in line
+            "mail is not up on beta: resource address is starting" in line
             for line in cluster.status("beta").json["problems"]
         ),
         "the status says so",

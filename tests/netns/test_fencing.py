@@ -249,7 +249,7 @@ def test_an_agent_that_lies_is_found_out(plugs):
     lab.cluster.wait_log("beta", "alpha was not fenced: its fence agent reported success")
 
     def is_shown(name):
-        return "for alpha reported it off" in " ".join(lab.cluster.status(name).json["risks"])
+        return "reported node alpha as off" in " ".join(lab.cluster.status(name).json["risks"])
 
     lab.cluster.wait_for(lambda: is_shown("w1"), "another member shows the fault")
     lab.cluster.must("beta", "reload")

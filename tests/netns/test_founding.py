@@ -240,7 +240,7 @@ def test_new_nodes_found_no_cluster_on_the_store_of_one_that_runs(make, tmp_path
     cluster.start("gamma", "delta")
 
     assert own_nothing(cluster, "gamma", "delta")
-    wait_status(cluster, "gamma", "share: its store holds the votes of a cluster")
+    wait_status(cluster, "gamma", "share: this witness holds the votes of a cluster")
     code, out, _ = cluster.command(
         "gamma", "force-quorum", "--voters", "gamma,delta", "--reason", "test"
     )

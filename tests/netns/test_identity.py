@@ -108,7 +108,7 @@ def test_no_member_is_healthy_while_a_clone_runs(make, name):
         lambda: (
             not healthy()
             and all(
-                f"two machines send as {name}" in str(cluster.status(other).json["problems"])
+                f"two machines send as member {name}" in str(cluster.status(other).json["problems"])
                 for other in cluster.others(name)
             )
         ),

@@ -69,7 +69,10 @@ def test_a_rename_is_refused_while_the_witness_cannot_vote_for_a_new_name(make, 
     assert cluster.owner("web", "alpha") == "alpha"
 
     cluster.must("alpha", "reload", "--force")
-    for reason in ("share has no vote for shop", "alpha does not acquire shop: the other voters"):
+    for reason in (
+        "share has no vote for role shop",
+        "alpha does not acquire role shop: the other voters",
+    ):
         cluster.wait_for(lambda: reason in cluster.command("alpha", "status")[1], reason)
 
 

@@ -198,7 +198,7 @@ def test_a_clone_is_reported_and_does_not_replace_an_original_that_is_cut_off(ma
     (clone,) = cluster.start_clones("alpha")
     cluster.wait_for(
         lambda: all(
-            "two machines send as alpha" in problems_of(cluster, n) for n in cluster.members
+            "two machines send as member alpha" in problems_of(cluster, n) for n in cluster.members
         ),
         "every member names the clone",
     )

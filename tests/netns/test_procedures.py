@@ -337,7 +337,7 @@ def assert_roll_refused(cluster, tmp_path, naming):
 def test_a_roll_is_refused_while_the_witness_cannot_be_written(make, tmp_path):
     share = Share(make, tmp_path / "share", Directory)
     set_share(share, A, "ro")
-    wait_shown(share.cluster, DEGRADED, "alpha cannot write to share")
+    wait_shown(share.cluster, DEGRADED, "alpha cannot write to witness share")
     assert_roll_refused(
         share.cluster, tmp_path, "web: stops: alpha: it cannot write to the witness"
     )

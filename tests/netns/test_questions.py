@@ -138,7 +138,10 @@ def test_links_that_work_in_one_direction_are_found(asked):
     asked.wait_for(is_found, "beta tells of both")
     code, document = check_all(asked, "alpha")
     assert code == 1
-    assert "w1: it is heard, but does not hear this member" in found(document, "problems")
+    assert (
+        "w1: heartbeats pass one way only: that member is heard, but does not hear this member"
+        in found(document, "problems")
+    )
     asked.switch.plug("gamma", 1)
     asked.heal()
     asked.settle()
@@ -158,7 +161,9 @@ def test_what_the_cluster_survives_is_told_before_and_after_a_failure(asked):
     def problems():
         return "".join(found(check_all(asked, "alpha")[1], "problems"))
 
-    asked.wait_for(lambda: problems().startswith("gamma: it is unreachable"), "gamma is missed")
+    asked.wait_for(
+        lambda: problems().startswith("gamma: the member is unreachable"), "gamma is missed"
+    )
     code, out, _ = asked.command("alpha", "quorum")
     assert code == 6 and "the loss of one more voter loses quorum" in out
     asked.power_on("gamma")

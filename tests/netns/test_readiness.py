@@ -171,7 +171,7 @@ def test_a_witness_that_can_only_be_read_is_shown_on_every_node(make, tmp_path):
     share = Share(make, tmp_path / "share", Directory)
     wait_shown(share.cluster, 0)
     set_share(share, "alpha", "ro")
-    wait_shown(share.cluster, DEGRADED, "alpha cannot write to share")
+    wait_shown(share.cluster, DEGRADED, "alpha cannot write to witness share")
     assert share.health("alpha") == "read-only" and share.health("beta") == "good"
     set_share(share, "alpha", "rw")
     wait_shown(share.cluster, 0)
@@ -188,7 +188,7 @@ def test_with_a_witness_that_can_only_be_read_the_loss_of_a_node_is_an_outage(ma
 def test_a_standby_that_can_write_to_the_witness_takes_over(make, tmp_path):
     share = Share(make, tmp_path / "share", Directory)
     set_share(share, "alpha", "ro")
-    wait_shown(share.cluster, DEGRADED, "alpha cannot write to share")
+    wait_shown(share.cluster, DEGRADED, "alpha cannot write to witness share")
     for name in share.cluster.nodes:
         assert "web: alpha -> beta" in share.cluster.must(name, "what-if", "alpha")
     share.cluster.power_off("alpha")
@@ -288,7 +288,7 @@ def differing(make, tmp_path, **contents):
 
 def test_a_node_that_differs_in_a_match_is_the_last_resort(make, tmp_path):
     cluster = differing(make, tmp_path, alpha="new", beta="old")
-    wait_reason(cluster, "beta", "last-resort", "does not agree with alpha")
+    wait_reason(cluster, "beta", "last-resort", "fails the comparison with alpha")
     lose_as_forecast(cluster, "alpha", "beta")
 
 
@@ -500,7 +500,7 @@ def test_a_check_that_cannot_start_does_not_count_as_passed(make):
     directory = cluster.members["beta"].directory
     (directory / "failoverd-tools").unlink()
     cluster.wait_for(
-        lambda: "the check of this host did not finish" in str(cluster.status("beta").json),
+        lambda: "periodic check of this host did not finish" in str(cluster.status("beta").json),
         "the status names the check",
         30,
     )

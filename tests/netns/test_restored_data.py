@@ -271,8 +271,10 @@ def test_a_stale_survivor_is_not_promoted_when_most_voters_have_lost_their_state
     cluster.settle()
 
     assert cluster.holds_for(3 * cluster.promise, lambda: cluster.owner(ROLE, "beta") is None)
-    wait_problem(cluster, "because too many voters lost their state", *cluster.members)
-    wait_problem(cluster, "beta is at position", "alpha")
+    wait_problem(
+        cluster, "because too many voters lost their saved cluster state", *cluster.members
+    )
+    wait_problem(cluster, "the data on beta is at replication position", "alpha")
     assert "move db NODE --accept-data-loss" in cluster.must("alpha", "seed", ROLE, "alpha")
     best, rows = ("alpha", 100) if data == "intact" else ("beta", 0)
     cluster.must("w1", "move", ROLE, best, "--accept-data-loss")
@@ -289,7 +291,9 @@ def test_a_role_continues_from_its_data_when_all_states_are_lost(cluster):
     cluster.settle()
     code, out, err = cluster.command("alpha", "seed", ROLE, "alpha")
     assert code != 0 and "beta has data of db" in out + err
-    wait_problem(cluster, "`failoverd seed db beta` continues from it", *cluster.members)
+    wait_problem(
+        cluster, "run `failoverd seed db beta` to continue from that data", *cluster.members
+    )
     assert cluster.seed("beta").count() == 100
     assert "already seeded" in cluster.must("alpha", "seed", ROLE, "alpha", "--accept-data-loss")
     wait_healthy(cluster)
@@ -305,7 +309,7 @@ def test_a_stopped_role_that_could_not_start_after_a_recovery_is_a_risk(cluster)
 
     cluster.wait_for(
         lambda: (
-            "db is stopped, and has no copy that is known to be current"
+            "db is stopped, and has no copy of its data that is known to be current"
             in str(cluster.status("beta").json["risks"])
         ),
         lambda: cluster.command("beta", "status")[1],

@@ -131,7 +131,10 @@ def test_status_reports_an_optional_route_until_its_link_returns(make):
     host.ip("link set wan0 down")
     for name in "alpha", "beta":
         cluster.wait_for(
-            lambda name=name: "uplink: the role runs without it" in str(cluster.status(name).json),
+            lambda name=name: (
+                "uplink: this optional resource is not up, and the role runs without it"
+                in str(cluster.status(name).json)
+            ),
             f"the report of {name}",
         )
     code, text = cluster.command("alpha", "status")[:2]

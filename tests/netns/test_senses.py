@@ -114,7 +114,7 @@ def test_a_machine_that_has_the_address_and_only_answers_is_found_at_the_takeove
         return [str(cluster.status(name).json["problems"]) for name in cluster.members]
 
     cluster.wait_for(
-        lambda: all(f"{station} keeps claiming" in each for each in problems()),
+        lambda: all(f"{station}) keeps claiming" in each for each in problems()),
         lambda: f"it is a problem on every member: {problems()}",
         20,
     )

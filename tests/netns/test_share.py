@@ -72,7 +72,7 @@ def test_status_tells_whose_vote_the_share_holds_and_when_it_has_lost_it(directo
     assert "; needed now" in cluster.command("alpha", "status")[1]
     directory.store.restore()
     cluster.wait_for(
-        lambda: "share has no votes, or has lost them" in cluster.command("beta", "status")[1],
+        lambda: "share has no votes on record, or has lost" in cluster.command("beta", "status")[1],
         "it is told",
     )
     assert re.search(r"^share .*; no vote$", cluster.command("beta", "status")[1], re.M)

@@ -103,7 +103,12 @@ def test_a_disk_image_that_votes_in_the_store_is_a_problem_on_every_member(make,
     )
 
     for name in cluster.nodes:
-        wait_reported(cluster, name, "problems", "another machine writes to share as alpha")
+        wait_reported(
+            cluster,
+            name,
+            "problems",
+            "another machine writes to witness share under this member's name alpha",
+        )
     clone.power_off("alpha")
     cluster.wait_for(lambda: cluster.status("beta").json["healthy"], "the problem ends", 30)
 

@@ -47,7 +47,9 @@ def test_an_owner_that_only_the_witness_shows_is_no_outage(share):
         real["epoch"],
         "web is on beta now, according to the witness",
     )
-    assert any(text.startswith("web is on beta, as share shows") for text in status["warnings"])
+    assert any(
+        text.startswith("role web is on beta, as share shows") for text in status["warnings"]
+    )
 
 
 def test_a_witness_that_never_answered_is_not_said_to_have_lost_votes(share):
@@ -91,7 +93,7 @@ def test_dynamic_quorum_ends_at_four_voters(make, tmp_path):
     )
     out = cluster.command("alpha", "quorum")[1]
     assert "at least 4 voters remain" in out, out
-    assert "not a majority without share, which takes no part in changes" in out, out
+    assert "not a majority without witness share, which takes no part in changes" in out, out
 
 
 def test_why_invents_no_outage_for_an_owner_that_keeps_its_role_through_the_witness(share):

@@ -180,4 +180,4 @@ def test_check_tells_that_the_share_has_no_vote(share):
     ]
     assert len(rows) == 1 and rows[0].startswith("warning") and "no vote" in rows[0], rows
     code, out, _ = cluster.command("alpha", "check", "--all")
-    assert code != 0 and "share has no votes, or has lost them" in out, out
+    assert code != 0 and "share has no votes on record, or has lost" in out, out

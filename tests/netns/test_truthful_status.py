@@ -47,7 +47,7 @@ def test_a_slow_restart_in_place_is_a_problem_on_every_member(scene):
     cluster = scene.boot(Role("web", resources={"data": data, "app": scene.process("app")}))
     scene.hold("data", "slow")
     (scene.place / "up-alpha-data-1").unlink()
-    all_say(cluster, "problems", "web is not up on alpha: data is starting")
+    all_say(cluster, "problems", "web is not up on alpha: resource data is starting")
     scene.let_go("data", "slow")
     all_are_healthy(cluster)
 
@@ -56,7 +56,9 @@ def test_a_stop_that_fails_in_a_restart_is_a_problem_on_every_member(scene):
     cluster = scene.boot(Role("web", resources={"data": stubborn(scene, "data")}))
     scene.hold("data", "stuck")
     cluster.command("w1", "restart", "data", "--timeout", "1s")
-    all_say(cluster, "problems", "web is not up on alpha: data has failed: stop exited with")
+    all_say(
+        cluster, "problems", "web is not up on alpha: resource data has failed: stop exited with"
+    )
     scene.let_go("data", "stuck")
     all_are_healthy(cluster)
 
@@ -70,7 +72,11 @@ def test_an_edited_optional_resource_whose_stop_fails_is_a_risk_on_every_member(
     scene.hold("job", "stuck")
     web.resources["job"] = scene.script("job", 2, critical="no")
     scene.reload("beta", "w1", "alpha")
-    all_say(cluster, "risks", "job: the role runs without it: stop exited with")
+    all_say(
+        cluster,
+        "risks",
+        "job: this optional resource is not up, and the role runs without it: stop exited with",
+    )
     scene.let_go("job", "stuck")
     scene.wait("alpha job start 2")
 

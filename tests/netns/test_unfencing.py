@@ -309,7 +309,9 @@ def test_a_reload_of_the_owner_keeps_the_role_even_if_unfencing_fails(disk):
     cluster.wait_log("alpha", "unfencing failed")
     code, out, _ = cluster.command("alpha", "status")
     assert code == 3 and "not unfenced: " in out, out
-    all_say(cluster, "problems", "web may lack its storage on alpha: not unfenced: ")
+    all_say(
+        cluster, "problems", "web may have no access to its shared storage on alpha: not unfenced: "
+    )
     all_say(cluster, "problems", ", retry in ")
     (lab.place / "alpha.fails").unlink()
     all_are_healthy(cluster)

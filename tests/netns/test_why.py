@@ -559,7 +559,7 @@ def test_a_failed_stop_is_named_as_the_cause(make, tmp_path):
     words = "stopping the role failed on alpha: resource db: stop exited with status 1"
     tell(cluster, "w1", "web", words)
     problems = cluster.status("w1").json["problems"]
-    assert "web has no owner until its stop on alpha succeeds" in problems
+    assert "role web has no owner until it has been stopped on alpha" in problems
     stuck.unlink()
     cluster.wait_up("web", "beta")
     tell(cluster, "w1", "web", words)

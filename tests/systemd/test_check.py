@@ -368,8 +368,8 @@ def test_check_finds_a_log_that_the_sandbox_of_the_unit_makes_read_only(other):
 @pytest.mark.parametrize(
     "line, told",
     [
-        ("BindPaths=/nowhere", "its mounts cannot be set up here (226/NAMESPACE)"),
-        ("SupplementaryGroups=nobodys", "one of its groups does not exist (216/GROUP)"),
+        ("BindPaths=/nowhere", "the unit's mounts cannot be set up here (226/NAMESPACE)"),
+        ("SupplementaryGroups=nobodys", "one of the unit's groups does not exist (216/GROUP)"),
         ("WorkingDirectory=/nowhere", "it fails with systemd status 200"),
     ],
 )
@@ -377,7 +377,9 @@ def test_check_says_that_the_unit_cannot_be_started(web, line, told):
     web.systemctl("beta", "stop", UNIT)
     with drop_in(web, line):
         code, out, _ = web.command("beta", "check")
-    assert code == 1 and f"\nMISSING  unit: the unit cannot be started: {told}" in out, out
+    assert (
+        code == 1 and f"\nMISSING  unit: failoverd's systemd unit cannot be started: {told}" in out
+    ), out
 
 
 def test_check_says_that_a_daemon_that_runs_would_not_start_again(web):
@@ -385,7 +387,10 @@ def test_check_says_that_a_daemon_that_runs_would_not_start_again(web):
     web.wait_for(lambda: boottime() > since + 1, "the next second")
     with drop_in(web, "ReadWritePaths=/nowhere"):
         code, out, _ = web.command("beta", "check")
-    assert code == 1 and "\nMISSING  unit: do not restart the daemon: the unit cannot be " in out
+    assert (
+        code == 1
+        and "\nMISSING  unit: do not restart the daemon: failoverd's systemd unit cannot be " in out
+    )
 
 
 @pytest.mark.parametrize("name", ["failoverd.ini", "node.key"])
@@ -608,7 +613,7 @@ def test_services_can_be_started_without_root(unit):
     resource = AS_SERVICE + "user = failoverd\n"
     missing = (
         "MISSING  other permission: other.service: polkit has no rule that lets this user "
-        "start it: install what `failoverd config polkit` prints, or set user = root"
+        "start the unit: install what `failoverd config polkit` prints, or set user = root"
     )
     start = (
         "setpriv",

@@ -225,10 +225,11 @@ def test_check_refuses_one_unit_under_two_names(cluster, keys, text):
 
 
 def test_check_warns_of_a_unit_that_cannot_be_stopped_in_order(edited):
-    assert "out of order" not in edited.check("beta", edited.configuration)[1]
+    assert "without waiting for failoverd" not in edited.check("beta", edited.configuration)[1]
     edited.edit("beta", {"front.service": "After=failoverd.service"})
     assert (
-        "warning  front unit: a shutdown of the host would stop front.service out of order"
+        "warning  front unit: at a shutdown of the host, "
+        "systemd would stop front.service without waiting for failoverd"
         in edited.check("beta", edited.configuration)[1]
     )
 

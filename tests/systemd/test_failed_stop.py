@@ -208,7 +208,7 @@ def test_a_stop_command_that_systemd_kills_may_have_left_its_work(guests):
         guests.must("beta", "move", unit, "beta")
     for unit in UNITS:
         guests.wait_blocked(unit)
-    assert "its ExecStop= was killed" in guests.command("alpha", "status", "guest")[1]
+    assert "the unit's ExecStop= was killed" in guests.command("alpha", "status", "guest")[1]
     guests.systemctl("alpha", "stop", "client-work")
     guests.must("beta", "clear", "client", "alpha")
     guests.stop_by_hand("guest")
@@ -339,7 +339,7 @@ def test_a_frozen_unit_is_not_up_and_is_thawed_for_its_stop_command(guests):
     guests.must("alpha", "maintenance", "client", "--for", "1m")
     guests.systemctl("alpha", "freeze", "client")
     guests.wait_for(lambda: guests.command("alpha", "am-i", "client")[0] == 1, "it is not up")
-    assert "its unit is frozen" in guests.command("alpha", "status", "client")[1]
+    assert "the systemd unit is frozen" in guests.command("alpha", "status", "client")[1]
     guests.must("beta", "move", "client", "beta")
     guests.wait_for(lambda: guests.where("client") == ["beta"], "its work has moved", 30)
     guests.wait_well()

@@ -41,14 +41,16 @@ KINDS = {
     "quadlet-wanted": (
         f"""printf '{CONTAINER}' >{QUADLET}; mkdir -p {TARGET}
         printf '[Unit]\\nWants=other.service\\n' >{TARGET}/other.conf""",
-        "remove it from Wants= and Requires= of multi-user.target, or its link from that unit's "
+        "remove the unit from Wants= and Requires= of multi-user.target, "
+        "or its link from that unit's "
         f".wants or .requires directory,{RELOAD}",
         f"rm {TARGET}/other.conf; systemctl daemon-reload",
     ),
     "wanted": (
         f"""printf '{SERVICE}' >{UNIT}; mkdir -p {TARGET}
         printf '[Unit]\\nWants=other.service\\n' >{TARGET}/other.conf""",
-        "remove it from Wants= and Requires= of multi-user.target, or its link from that unit's "
+        "remove the unit from Wants= and Requires= of multi-user.target, "
+        "or its link from that unit's "
         f".wants or .requires directory,{RELOAD}",
         f"rm {TARGET}/other.conf; systemctl daemon-reload",
     ),

@@ -298,8 +298,8 @@ def test_services_of_an_owner_without_power_start_elsewhere(services):
 @pytest.mark.parametrize(
     "unit, reason",
     [
-        ("condition", "inactive (dead): its ExecCondition= forbids a start"),
-        ("missing", "failed: its main process exited with status 203: its program cannot be run"),
+        ("condition", "inactive (dead): the unit's ExecCondition= prevented the start"),
+        ("missing", "failed: the service exited with status 203: the program cannot be run"),
     ],
 )
 def test_a_unit_that_does_not_start_is_told_with_the_reason(services, unit, reason):
@@ -322,10 +322,13 @@ def test_a_standby_with_a_masked_unit_is_not_ready_until_it_is_mended(services):
     services.wait_for(
         lambda: alpha_seen_by("beta")["reason"] == "resource-unfit", "alpha is not ready", PATIENCE
     )
-    assert alpha_seen_by("alpha")["detail"] == "masked.service: masked: run systemctl unmask"
+    assert (
+        alpha_seen_by("alpha")["detail"]
+        == "masked.service: the unit is masked: run systemctl unmask"
+    )
     services.wait_for(lambda: alpha_seen_by("beta")["detail"], "beta knows why", PATIENCE)
     code, _, err = services.command("beta", "move", "masked", "alpha")
-    assert code != 0 and "masked.service: masked" in err
+    assert code != 0 and "masked.service: the unit is masked" in err
     services.must("beta", "clear", "masked")
     services.systemctl("alpha", "unmask", "masked.service")
     services.wait_for(lambda: alpha_seen_by("beta")["ready"], "alpha is ready", PATIENCE)

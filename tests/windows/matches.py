@@ -189,7 +189,10 @@ def differences_are_found(program, der):
             and all("odd" in states(status)[name] for name in ("value", "key", "build", "named"))
         ),
     )
-    assert "match key: on this host the key has 1 value and 1 subkey" in (PLACE / "log").read_text()
+    assert (
+        "match key: on this host the registry key has 1 value and 1 subkey"
+        in (PLACE / "log").read_text()
+    )
 
 
 def no_folder_of_a_compared_file_stays_open():

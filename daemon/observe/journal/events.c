@@ -357,7 +357,8 @@ void journal_heartbeat(struct journal *journal, const struct member *member, uin
 		journal_set(entry.peer, sizeof entry.peer, member_name(setup, peer));
 		(void)snprintf(entry.text, sizeof entry.text, "%s: %s %s", setup->roles[r].name,
 		               member_name(setup, peer),
-		               was_up ? "is stopping it for a shutdown" : "reports it up");
+		               was_up ? "is stopping the role because it is shutting down"
+		                      : "reports it up");
 		journal_write(journal, &entry);
 	}
 }
@@ -412,7 +413,7 @@ void journal_unable(struct journal *journal, const struct config *config, uint8_
 	struct journal_entry entry = {.level = LEVEL_WARNING, .event = "unable"};
 	const char *name = config->setup.roles[role].name;
 	char text[JOURNAL_TEXT_BYTES];
-	(void)snprintf(text, sizeof text, "%s: not possible here: %s", name, why);
+	(void)snprintf(text, sizeof text, "%s: this role cannot run on this node: %s", name, why);
 	journal_set(entry.role, sizeof entry.role, name);
 	journal_set(entry.text, sizeof entry.text, text);
 	journal_write(journal, &entry);

@@ -196,10 +196,10 @@ static void add(struct journal *journal, const struct journal_entry *entry)
 
 static void add_loss_entry(struct journal *journal)
 {
-	struct journal_entry entry = {
-	    .level = LEVEL_WARNING,
-	    .event = "entries-lost",
-	    .text = "journal: entries are missing here: the disk was too slow or full"};
+	struct journal_entry entry = {.level = LEVEL_WARNING,
+	                              .event = "entries-lost",
+	                              .text = "journal: some events were not recorded at this "
+	                                      "point, because the disk was too slow or full"};
 	journal_add_number(&entry, "entries", journal->lost);
 	journal->lost = 0;
 	add(journal, &entry);

@@ -118,7 +118,10 @@ static enum code read_pieces(uv_file file, const char *path, crypto_generichash_
 	if (length < 0)
 		return explain((int)length, path, error);
 	return length == 0 ? CODE_OK
-	                   : error_set(error, CODE_TOO_LARGE, "%s: the file keeps growing", path);
+	                   : error_set(error, CODE_TOO_LARGE,
+	                               "cannot compare file %s with the other nodes: it keeps "
+	                               "growing while it is read",
+	                               path);
 }
 
 /* Adds the file to the round's digest, including the file's name without its directory. */
@@ -182,10 +185,13 @@ static enum code each_of_glob(struct round *round, const char *glob,
 		if (!match_name_fits(pattern + 1, entry.name) ||
 		    (entry.name[0] == '.' && pattern[1] != '.') || entry.type == UV_DIRENT_DIR)
 			continue;
-		code = ++count > GLOB_FILES_MAX
-		           ? error_set(error, CODE_TOO_LARGE, "%s: more than %d files", glob,
-		                       GLOB_FILES_MAX)
-		           : file_path(path, directory, entry.name, error);
+		code =
+		    ++count > GLOB_FILES_MAX
+			? error_set(
+			      error, CODE_TOO_LARGE,
+			      "pattern %s matches more than %d files, which is too many to compare",
+			      glob, GLOB_FILES_MAX)
+			: file_path(path, directory, entry.name, error);
 		if (code == CODE_OK)
 			code = act(round, path, error);
 	}
@@ -234,7 +240,7 @@ static void inspect_key(const char *path, struct match_content *content)
 	utc_format(walk.written_s * 1000, time);
 	(void)snprintf(
 	    content->outline, sizeof content->outline,
-	    "on this host the key has %u value%s and %u subkey%s, and %s%s was written "
+	    "on this host the registry key has %u value%s and %u subkey%s, and %s%s was written "
 	    "last, at %s",
 	    walk.values, walk.values == 1 ? "" : "s", walk.subkeys, walk.subkeys == 1 ? "" : "s",
 	    walk.written[0] != '\0' ? "its subkey " : "the key itself", walk.written, time);
@@ -285,8 +291,10 @@ static enum code read_all(struct round *round, struct error *error)
 		return error_set(error, CODE_NOT_FOUND, "%s: no such file",
 		                 round->sample->match->glob);
 	if (round->bytes > SAMPLE_BYTES_MAX)
-		return error_set(error, CODE_TOO_LARGE, "more than %d MiB to compare",
-		                 SAMPLE_BYTES_MAX / 1024 / 1024);
+		return error_set(
+		    error, CODE_TOO_LARGE,
+		    "the files are too large to compare between nodes: more than %d MiB in total",
+		    SAMPLE_BYTES_MAX / 1024 / 1024);
 	return each_file(round, digest_file, error);
 }
 
@@ -342,7 +350,9 @@ static void describe(const struct match_run *run, const struct program_end *end,
 	else if (!has_exited || end->child.status != 0)
 		text_append(out, size, "the command %s", how);
 	else if (end->is_cut)
-		text_append(out, size, "the match's command prints more than %d KiB",
+		text_append(out, size,
+		            "the command prints more than %d KiB, which is too much to compare "
+		            "between nodes",
 		            PROGRAM_OUTPUT_BYTES / 1024);
 	content->state = out[0] == '\0' ? MATCH_READ : MATCH_UNREADABLE;
 }

@@ -296,14 +296,14 @@ static void describe_expiry(const struct match_item *item, const struct match_re
                             const char *names, char *out)
 {
 	const unsigned days = report->days;
-
+	const char *name = item->match->name, *file = item->match->certificate;
 	if (days == 0)
-		(void)snprintf(out, MATCH_SENTENCE_BYTES, "match %s: %s has expired on %s",
-		               item->match->name, item->match->certificate, names);
+		(void)snprintf(out, MATCH_SENTENCE_BYTES,
+		               "match %s: certificate %s has expired on %s", name, file, names);
 	else
 		(void)snprintf(out, MATCH_SENTENCE_BYTES,
-		               "match %s: %s expires within %u day%s on %s", item->match->name,
-		               item->match->certificate, days, days == 1 ? "" : "s", names);
+		               "match %s: certificate %s expires within %u day%s on %s", name, file,
+		               days, days == 1 ? "" : "s", names);
 }
 
 /* The report of the node whose certificate expires first. */
@@ -356,8 +356,8 @@ bool matcher_sentence(const struct matcher *matcher, uint8_t match, enum match_t
 	case TROUBLE_UNREADABLE:
 		(void)snprintf(out, MATCH_SENTENCE_BYTES,
 		               item->match->private_key[0] != '\0'
-		                   ? "match %s: %.200s or its private key cannot be used on %s: "
-		                     "see the log there"
+		                   ? "match %s: certificate %.200s or its private key cannot be "
+		                     "used on %s: see the log there"
 		                   : "match %s: %.200s cannot be compared on %s: see the log there",
 		               name, subject, odd);
 		break;
@@ -437,7 +437,7 @@ static void note_troubles(struct matcher *matcher, uint8_t match, const struct c
 	}
 	if (!was_in_order && is_in_order(item))
 		log_write(matcher->settings.log, LEVEL_INFO,
-		          "match %s: the reachable nodes agree again", item->match->name);
+		          "match %s: the comparison of the nodes passes again", item->match->name);
 }
 
 /* Writes to an empty `why` the reason that this match keeps this host from the role. */
@@ -451,7 +451,7 @@ static void find_reason(const struct matcher *matcher, uint8_t match, const stru
 	    census->self == census->count ||
 	    !match_yields(&item->verdict, census->nodes, census->count, census->self))
 		return;
-	(void)snprintf(why, BINDING_WHY_BYTES, "match %s: this host does not agree with %s",
+	(void)snprintf(why, BINDING_WHY_BYTES, "match %s: this host fails the comparison with %s",
 	               item->match->name,
 	               list(matcher, match, item->verdict.good, good, sizeof good));
 }

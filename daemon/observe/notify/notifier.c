@@ -103,7 +103,7 @@ static void try_later(struct notifier *notifier)
 	if (notifier->delay.ns == 0) {
 		notifier->delay = RETRY_FIRST;
 		log_write(log_of(notifier), LEVEL_WARNING,
-		          "notifications: the command %s; trying again until it succeeds",
+		          "notifications: the notify command %s; trying again until it succeeds",
 		          notifier->why);
 	}
 	timer_set(notifier->retry, notifier->delay);
@@ -113,7 +113,8 @@ static void try_later(struct notifier *notifier)
 static void succeed(struct notifier *notifier)
 {
 	if (notifier->why[0] != '\0')
-		log_write(log_of(notifier), LEVEL_INFO, "notifications: the command works again");
+		log_write(log_of(notifier), LEVEL_INFO,
+		          "notifications: the notify command works again");
 	notifier->why[0] = '\0';
 	notifier->delay = (struct span){0};
 	if (notifier->is_first_started)

@@ -202,7 +202,8 @@ static void add(struct lane *lane, struct entry change)
 {
 	if (lane->count == WAITING_MAX) {
 		log_write(lane->states->settings.log, LEVEL_WARNING,
-		          "%s: notify_state is too slow: dropping the oldest of %d changes",
+		          "%s: the notify_state command is too slow: dropping the oldest of %d "
+		          "queued state changes",
 		          role_of(lane)->name, WAITING_MAX);
 		memmove(lane->waiting, lane->waiting + 1, --lane->count * sizeof change);
 	}

@@ -255,7 +255,8 @@ static void written(uv_work_t *work, int status)
 	recorder->has_gap = true;
 	if (!recorder->is_in_trouble)
 		log_write(recorder->settings.log, LEVEL_WARNING,
-		          "recording: %s; recording resumes once the file can be written",
+		          "recording: %s; protocol events are not recorded for debugging until the "
+		          "file can be written",
 		          recorder->error.text);
 	recorder->is_in_trouble = true;
 }
@@ -294,7 +295,8 @@ enum code recorder_open(struct recorder **recorder, const struct recorder_settin
 	if (made == NULL || made->filling == NULL || made->writing == NULL) {
 		if (made != NULL)
 			free_recorder(made);
-		return error_set(error, CODE_SYSTEM, "recording: out of memory");
+		return error_set(error, CODE_SYSTEM,
+		                 "out of memory for the recording of protocol events");
 	}
 	made->settings = *settings;
 	made->work.data = made;

@@ -195,7 +195,7 @@ static void append_names(const struct dataset *s, uint16_t members, const char *
 	}
 }
 
-/* Appends a text such as "; alpha is empty; beta is at position 4096", for an operator who has to
+/* Appends a text such as "; alpha is empty; beta holds unrelated data", for an operator who has to
  * choose a copy. */
 static void append_positions(const struct dataset *s, char out[COPIES_TEXT_BYTES])
 {
@@ -206,9 +206,10 @@ static void append_positions(const struct dataset *s, char out[COPIES_TEXT_BYTES
 		if (copy->fault == FAULT_EMPTY)
 			text_append(out, COPIES_TEXT_BYTES, "; %s is empty", name);
 		else if (copy->fault == FAULT_FOREIGN)
-			text_append(out, COPIES_TEXT_BYTES, "; %s has other data", name);
+			text_append(out, COPIES_TEXT_BYTES, "; %s holds unrelated data", name);
 		else if (copy_is_seen(copy) && copy->position != 0)
-			text_append(out, COPIES_TEXT_BYTES, "; %s is at position %" PRIu64, name,
+			text_append(out, COPIES_TEXT_BYTES,
+			            "; the data on %s is at replication position %" PRIu64, name,
 			            copy->position);
 	}
 }
@@ -249,20 +250,22 @@ static void write_seed_advice(const struct dataset *s, char out[COPIES_TEXT_BYTE
 	}
 	if (unseen != 0) {
 		text_append(out, COPIES_TEXT_BYTES,
-		            "has no in-sync set, and waits to learn what data is on ");
+		            "has no record of which copies are in sync, and waits to learn what "
+		            "data is on ");
 		append_names(s, unseen, " and ", out);
 	} else if (seeded == 0) {
-		text_append(
-		    out, COPIES_TEXT_BYTES,
-		    "is not seeded: run `failoverd seed %s NODE` for the node with the data",
-		    s->role->name);
+		text_append(out, COPIES_TEXT_BYTES,
+		            "is not seeded: run `failoverd seed %s NODE` to choose the node whose "
+		            "data the role starts with",
+		            s->role->name);
 	} else {
-		text_append(out, COPIES_TEXT_BYTES, "has no in-sync set, but data on ");
+		text_append(out, COPIES_TEXT_BYTES,
+		            "has no record of which copies are in sync, but there is data on ");
 		append_names(s, seeded, " and ", out);
 		if (set_size(seeded) == 1)
 			text_append(out, COPIES_TEXT_BYTES,
-			            ": `failoverd seed %s %s` continues from it", s->role->name,
-			            s->setup->members[__builtin_ctz(seeded)].name);
+			            ": run `failoverd seed %s %s` to continue from that data",
+			            s->role->name, s->setup->members[__builtin_ctz(seeded)].name);
 		else
 			text_append(out, COPIES_TEXT_BYTES,
 			            ": name the last primary in `failoverd seed %s NODE "
@@ -285,9 +288,9 @@ static void write_outage(const struct dataset *s, char out[COPIES_TEXT_BYTES])
 		write_seed_advice(s, out);
 	} else if (s->view.is_void) {
 		text_append(out, COPIES_TEXT_BYTES,
-		            "has no copy that is known to be current, because %s; "
-		            "last known to be in sync: ",
-		            s->view.was_recovered ? "too many voters lost their state"
+		            "has no copy of its data that is known to be current, because %s; last "
+		            "known to be in sync: ",
+		            s->view.was_recovered ? "too many voters lost their saved cluster state"
 		                                  : "quorum was forced");
 		append_names(s, s->view.last_set, ", ", out);
 		append_positions(s, out);
@@ -300,10 +303,11 @@ static void write_outage(const struct dataset *s, char out[COPIES_TEXT_BYTES])
 	} else if (find_unlisted(s) != 0) {
 		text_append(out, COPIES_TEXT_BYTES, "has its newest data on ");
 		append_names(s, find_unlisted(s), " and ", out);
-		text_append(out, COPIES_TEXT_BYTES, ", which must be among its nodes again");
+		text_append(out, COPIES_TEXT_BYTES,
+		            ", which must be added to the role's `nodes` again");
 		append_others(s, 0, "; ", out);
 	} else {
-		text_append(out, COPIES_TEXT_BYTES, "has no current copy");
+		text_append(out, COPIES_TEXT_BYTES, "has no current copy of its replicated data");
 		append_others(s, 0, ": ", out);
 	}
 }
@@ -354,7 +358,7 @@ const char *status_copy_word(const struct status_sources *from, uint8_t role, ui
 static void append_disks(const struct dataset *s, uint16_t disks, char out[COPIES_TEXT_BYTES])
 {
 	text_append(out, COPIES_TEXT_BYTES,
-	            "writes wait for the disk of %s to store the in-sync set",
+	            "writes wait for the disk of %s to store the list of in-sync copies",
 	            s->setup->members[__builtin_ctz(disks)].name);
 }
 
@@ -373,10 +377,12 @@ static void write_prospect(const struct dataset *s, const struct forecast *forec
 	} else if (loses_primary) {
 		text_append(out, COPIES_TEXT_BYTES, "no acknowledged write is lost");
 	} else if (!s->view.is_async && (forecast->down & s->view.in_sync) != 0) {
-		text_append(out, COPIES_TEXT_BYTES, "writes stall until the loss is noticed");
+		text_append(out, COPIES_TEXT_BYTES,
+		            "writes stall until the primary notices that the replica is gone");
 	}
 	if (left.receiving == 1 && copies_without(&s->view, 0).receiving > 1)
-		text_append_item(out, COPIES_TEXT_BYTES, "; ", "new writes go to one copy only");
+		text_append_item(out, COPIES_TEXT_BYTES, "; ",
+		                 "new writes go to one copy only, without redundancy");
 }
 
 void status_copies_forecast(cJSON *to, const struct status_sources *from,
@@ -400,7 +406,8 @@ void status_copies_forecast(cJSON *to, const struct status_sources *from,
 	if (disks != 0)
 		append_disks(&s, disks, text);
 	else if (waits)
-		text_append(text, sizeof text, "writes wait for %u copies (min_copies)",
+		text_append(text, sizeof text,
+		            "writes wait until %u copies of the data are available (min_copies)",
 		            s.role->min_copies);
 	else if (runs)
 		write_prospect(&s, forecast, loses_primary, text);
@@ -426,11 +433,13 @@ static void warn_of_waiting(cJSON *problems, const struct dataset *s)
 	append_names(s, s->view.missing, " and ", text);
 	if (s->view.lacks_copies)
 		json_sentence(problems,
-		              "%s accepts no writes until %u copies get them (min_copies)",
+		              "%s accepts no writes until %u copies of its data can receive them "
+		              "(min_copies)",
 		              s->role->name, s->role->min_copies);
 	else if (s->view.missing != 0)
 		json_sentence(problems,
-		              "%s: writes wait for %s to connect, or to leave the in-sync set",
+		              "%s: writes wait for %s to connect to the primary, or to be dropped "
+		              "from the in-sync set",
 		              s->role->name, text);
 }
 
@@ -444,7 +453,8 @@ static void warn_of_kept_writes(cJSON *problems, const struct dataset *s,
 	const bool is_unusable = copy->fault == FAULT_DIVERGED || copy->fault == FAULT_FOREIGN;
 
 	if (is_unusable && driver_detail(s, copy)[0] != '\0')
-		json_sentence(problems, "%s may lack acknowledged writes that are kept on %s: %s",
+		json_sentence(problems,
+		              "role %s may lack acknowledged writes that are kept on node %s: %s",
 		              s->role->name, node, driver_detail(s, copy));
 	else
 		json_sentence(problems,
@@ -470,20 +480,23 @@ static void warn_of_copy(const struct status_health *health, const struct datase
 	if (copy->has_kept)
 		warn_of_kept_writes(health->problems, s, copy);
 	if (copy->fault == FAULT_WRITABLE && s->view.primary != NO_MEMBER)
-		json_sentence(health->problems, "%s has a second primary on %s", s->role->name,
-		              node);
+		json_sentence(health->problems,
+		              "role %s has a second primary: the replicated data on node %s also "
+		              "accepts writes",
+		              s->role->name, node);
 	else if (s->view.primary != NO_MEMBER && is_missed)
-		json_sentence(health->risks, "%s: the copy on %s is %s", s->role->name, node, text);
+		json_sentence(health->risks, "%s: the replicated data on %s is %s", s->role->name,
+		              node, text);
 	else if (!copies_lack_current(&s->view) &&
 	         (copy->condition == CONDITION_BROKEN ||
 	          (s->view.primary != NO_MEMBER &&
 	           (copy->fault > FAULT_UNREACHABLE || is_remarked))))
 		json_sentence(copy->condition == CONDITION_BROKEN ? health->risks
 		                                                  : health->warnings,
-		              "%s: the copy on %s is %s", s->role->name, node, text);
+		              "%s: the replicated data on %s is %s", s->role->name, node, text);
 	else if (s->view.data == 0 && copy->condition == CONDITION_BROKEN)
-		json_sentence(health->causes, "%s: the copy on %s is %s", s->role->name, node,
-		              text);
+		json_sentence(health->causes, "%s: the replicated data on %s is %s", s->role->name,
+		              node, text);
 }
 
 static void warn_of_disks(cJSON *outages, const struct dataset *s, uint8_t replica)
@@ -495,8 +508,8 @@ static void warn_of_disks(cJSON *outages, const struct dataset *s, uint8_t repli
 	if (disks == 0)
 		return;
 	append_disks(s, disks, text);
-	json_sentence(outages, "%s: without %s, %s", s->role->name, s->setup->members[replica].name,
-	              text);
+	json_sentence(outages, "%s: if node %s fails, %s", s->role->name,
+	              s->setup->members[replica].name, text);
 }
 
 static void warn_of_next_start(cJSON *risks, const struct dataset *s)
@@ -505,7 +518,7 @@ static void warn_of_next_start(cJSON *risks, const struct dataset *s)
 
 	write_outage(s, outage);
 	if (outage[0] != '\0')
-		json_sentence(risks, "%s is stopped, and %s", s->role->name, outage);
+		json_sentence(risks, "role %s is stopped, and %s", s->role->name, outage);
 }
 
 void status_judge_copies(const struct status_health *health, const struct status_sources *from,

@@ -31,7 +31,8 @@ static void add_notices(const struct status_health *health, const struct status_
 
 	if (backlog.why[0] != '\0' || backlog.is_half_full)
 		json_sentence(backlog.is_half_full ? health->problems : health->risks,
-		              "notifications: %u waiting, because the command %s", backlog.count,
+		              "notifications: %u waiting, because the notify command %s",
+		              backlog.count,
 		              backlog.why[0] != '\0' ? backlog.why : "cannot keep up");
 	if (backlog.lost > 0)
 		json_sentence(health->problems,
@@ -47,8 +48,8 @@ static void add_role(cJSON *risks, const struct status_sources *from, uint8_t r)
 	const char *name = setup->roles[r].name, *failure = states_failure(from->states, r);
 
 	if (failure[0] != '\0')
-		json_sentence(risks, "%s: %s; `failoverd clear %s %s` runs it again", name, failure,
-		              name, setup->members[setup->self].name);
+		json_sentence(risks, "%s: %s; `failoverd clear %s %s` runs the command again", name,
+		              failure, name, setup->members[setup->self].name);
 	if (role->unfit[FIT_DRIVER][0] != '\0' && !role->stands_back)
 		json_sentence(risks, "%s: %s", name, role->unfit[FIT_DRIVER]);
 }
@@ -63,8 +64,8 @@ static void add_repairs(cJSON *risks, const struct config_resource *config,
 	if (repairs_last_minute(repairs, now) < 2)
 		return;
 	repairs_text(repairs, now, text);
-	json_sentence(risks, "%s: %s was %s", config->name, address_string(&config->address).text,
-	              text);
+	json_sentence(risks, "%s: address %s was %s", config->name,
+	              address_string(&config->address).text, text);
 }
 
 static void add_resource(const struct status_health *health, const struct status_sources *from,
@@ -76,7 +77,7 @@ static void add_resource(const struct status_health *health, const struct status
 
 	runner_view(from->runner, index, &view);
 	if (view.unmonitored[0] != '\0')
-		json_sentence(health->risks, "%s is not monitored: %s", config->name,
+		json_sentence(health->risks, "resource %s is not monitored: %s", config->name,
 		              view.unmonitored);
 	add_repairs(health->risks, config, &view.repairs, now);
 	if (view.conflict.signs == 0)
@@ -84,13 +85,14 @@ static void add_resource(const struct status_health *health, const struct status
 	mac_format(view.conflict.mac, mac);
 	if (address_conflict_persists(&view.conflict, now))
 		json_sentence(health->problems,
-		              "%s: MAC address %s keeps claiming the address, so clients may not "
-		              "reach the role: remove the address there",
+		              "%s: another host (MAC address %s) keeps claiming the address, so "
+		              "clients may not reach the role: remove the address there",
 		              config->name, mac);
 	else if (instant_since(now, view.conflict.heard_at).ns <= span_ms(CONFLICT_WARNS_MS).ns)
-		json_sentence(health->warnings,
-		              "%s: MAC address %s claims the address (seen %u times)", config->name,
-		              mac, (unsigned)view.conflict.signs);
+		json_sentence(
+		    health->warnings,
+		    "%s: another host (MAC address %s) claims the address (seen %u times)",
+		    config->name, mac, (unsigned)view.conflict.signs);
 }
 
 /* Reports a dead network while others work: once for all, or for each member on it. */
@@ -112,13 +114,17 @@ static void add_silent_path(cJSON *risks, const struct status_sources *from, uin
 		dead += silent[i];
 	}
 	if (dead > 1 && dead == with) {
-		json_sentence(risks, "network %u is silent: no member heard on it", path + 1u);
+		json_sentence(risks,
+		              "network %u is silent: no heartbeat arrives on it from any member",
+		              path + 1u);
 		return;
 	}
 	for (uint8_t i = 0; i < setup->member_count; i++)
 		if (silent[i])
-			json_sentence(risks, "network %u to %s is silent", path + 1u,
-			              setup->members[i].name);
+			json_sentence(risks,
+			              "network %u to %s is silent: heartbeats from that member "
+			              "arrive only on other networks",
+			              path + 1u, setup->members[i].name);
 }
 
 static void add_paths(const struct status_health *health, const struct status_sources *from,
@@ -150,19 +156,19 @@ static void add_peer(const struct status_health *health, const struct status_sou
 
 	if (from->fencer->runs[peer].is_disproved)
 		json_sentence(health->risks,
-		              "the fence agent for %s reported it off while it ran: fix the agent, "
-		              "then run `failoverd clear ROLE %s`",
+		              "the fence agent reported node %s as off while it was still running: "
+		              "fix the agent, then run `failoverd clear ROLE %s`",
 		              name, from->config->setup.members[from->config->setup.self].name);
 	if (rival != NULL)
 		json_sentence(health->problems,
-		              "two machines send as %s: stop the clone; if the one at %s is the "
-		              "original, then run `failoverd reload` on it",
+		              "two machines send as member %s: stop the clone; if the one at %s is "
+		              "the original, then run `failoverd reload` on it",
 		              name, endpoint_string(rival).text);
 	else if (clone_is_suspected(&from->admission->clones[peer], now))
-		json_sentence(
-		    health->problems,
-		    "two machines send as %s: stop the clone, or find what replays its datagrams",
-		    name);
+		json_sentence(health->problems,
+		              "two machines send as member %s: stop the clone, or find what "
+		              "replays its datagrams",
+		              name);
 	for (uint8_t path = 0; path < PATHS_MAX; path++)
 		if (mtu_is_too_small(&from->mtu_prober->paths[peer][path]))
 			json_sentence(health->risks,
@@ -187,10 +193,10 @@ static void add_store(cJSON *problems, const struct member *member, struct insta
 	const uint8_t witness = setup_passive(setup);
 
 	if (witness != NO_MEMBER && passive_suspects_clone(member, now))
-		json_sentence(
-		    problems,
-		    "another machine writes to %s as %s, so roles may run twice: stop the clone",
-		    setup->members[witness].name, setup->members[setup->self].name);
+		json_sentence(problems,
+		              "another machine writes to witness %s under this member's name %s, "
+		              "so roles may run twice: stop the clone",
+		              setup->members[witness].name, setup->members[setup->self].name);
 }
 
 static void add_overlap(cJSON *risks, const struct config *config, uint8_t index,

@@ -192,7 +192,7 @@ static void warn_of_use(cJSON *warnings, const struct status_sources *from)
 
 		if (!address_use_find(from->address_use, i, use))
 			continue;
-		json_sentence(warnings, "%s: %s while its role has no owner",
+		json_sentence(warnings, "%s: %s, although no node owns the role of this address",
 		              from->config->resources[i].name, use);
 	}
 }

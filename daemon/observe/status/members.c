@@ -91,9 +91,9 @@ void status_witness_no_vote(cJSON *list, const struct status_sources *from, stru
 	if (!peer.abstaining)
 		return;
 	json_sentence(list,
-	              "%s has no votes, or has lost them: it votes after a minute with a majority "
-	              "of members that have their state; without them it takes `failoverd "
-	              "force-quorum`%s",
+	              "%s has no votes on record, or has lost them, so this witness does not vote: "
+	              "it votes after a minute with a majority of members that have their state; "
+	              "without such a majority, run `failoverd force-quorum`%s",
 	              setup->members[index].name,
 	              store.is_refused
 	                  ? ". The witness's newest file cannot be verified; " VERIFIED_REMEDY
@@ -109,9 +109,9 @@ static void warn_of_lost_entries(cJSON *causes, const struct member *member, con
 		if (passive_is_missing(member, r) && !setup->roles[r].forgotten)
 			json_sentence(
 			    causes,
-			    "%s has no vote for %s, because the witness's record of roles was "
+			    "witness %s has no vote for role %s, because its record of roles was "
 			    "rewritten or is full: it votes after at most a minute with a majority "
-			    "of members; without them it takes `failoverd force-quorum`",
+			    "of members; without such a majority, run `failoverd force-quorum`",
 			    witness, setup->roles[r].name);
 }
 
@@ -151,8 +151,8 @@ static void add_witness(cJSON *member, cJSON *causes, const struct status_source
 	status_witness_no_vote(causes, from, now);
 	warn_of_lost_entries(causes, from->member, name);
 	if (view.why[0] != '\0')
-		json_sentence(causes, "%s is %s: %s", name, witness_health_word(view.health),
-		              view.why);
+		json_sentence(causes, "witness %s is %s: %s", name,
+		              witness_health_word(view.health), view.why);
 }
 
 /* --- strays */
@@ -178,7 +178,8 @@ static void add_address(cJSON *problems, const struct config_resource *resource,
 	              "%s: %s is on interface %s of this host, which does not own its "
 	              "role%s%s: remove it there",
 	              resource->name, address, place->interface,
-	              place->swallowed[0] != '\0' ? " and so reaches no other host in " : "",
+	              place->swallowed[0] != '\0' ? " and so reaches no other host in network "
+	                                          : "",
 	              place->swallowed);
 }
 
@@ -235,14 +236,14 @@ static void add_strays(cJSON *to, const struct status_health *health,
 	}
 	/* Once the member's daemon is gone, nothing stops or reports its stray. */
 	if (!view.heard && view.stray)
-		json_sentence(
-		    health->risks,
-		    "%s ran a resource of a role that it did not own when it was last heard: "
-		    "stop it there, or start the daemon again",
-		    node);
+		json_sentence(health->risks,
+		              "when last heard, node %s ran a resource of a role that it did not "
+		              "own: stop the resource there, or start the daemon again",
+		              node);
 	if (view.heard && view.stray && !is_named)
 		json_sentence(health->problems,
-		              "%s runs a resource of a role that it does not own: see status there",
+		              "node %s runs a resource of a role that it does not own: see "
+		              "`failoverd status` there",
 		              node);
 }
 
@@ -322,7 +323,8 @@ static void warn_of_member(const struct status_health *health, const char *name,
 	    {view->disbelieved, health->warnings,
 	     " sends implausible reports and its key may be compromised: see the log"},
 	    {view->crowds, health->warnings,
-	     " claims too many roles that no other member has: reload the others"},
+	     " claims too many roles that no other member has in its configuration: reload the "
+	     "other members"},
 	};
 
 	if (is_refused && mismatch == REFUSAL_CLUSTER_ID)
@@ -435,11 +437,14 @@ void status_member_faults(const struct status_health *health, const struct statu
 			    "%s cannot write its state to disk: see `failoverd status` there",
 			    name);
 		if (view.lacks_guard)
-			json_sentence(health->risks, "the daemon on %s has no guard: see its log",
+			json_sentence(health->risks,
+			              "the daemon on %s has no guard process to stop its roles if "
+			              "it hangs: see its log",
 			              name);
 		if (view.witness_refuses && witness != NO_MEMBER)
-			json_sentence(health_faults(health),
-			              "%s cannot write to %s, so it cannot get that witness's vote",
-			              name, setup->members[witness].name);
+			json_sentence(
+			    health_faults(health),
+			    "%s cannot write to witness %s, so it cannot get that witness's vote",
+			    name, setup->members[witness].name);
 	}
 }

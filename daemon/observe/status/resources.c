@@ -44,8 +44,8 @@ static void warn_of_stop_time(cJSON *warnings, const struct config_resource *con
 	if (!stop_time_is_long(time, timing) || config->everywhere)
 		return;
 	json_sentence(warnings,
-	              "%s: its stop took %s here, and release is %s: after a lost lease another "
-	              "node may start it before it is down",
+	              "%s: stopping the resource took %s here, but `release` allows only %s: after "
+	              "a lost lease another node may start it before it is down",
 	              config->name, span_string(span_ms(time->longest.ns / 1000000 + 1)).text,
 	              span_string(timing.release).text);
 }
@@ -243,14 +243,14 @@ static void warn_of_owner(cJSON *problems, const struct status_sources *from, ui
 		faults = (struct owner_faults){unstopped != NULL ? unstopped : "", unfencing};
 	}
 	if (faults.unfencing[0] != '\0')
-		json_sentence(problems, "%s may lack its storage on %s: %s", name, node,
-		              faults.unfencing);
+		json_sentence(problems,
+		              "role %s may have no access to its shared storage on %s: %s", name,
+		              node, faults.unfencing);
 	if (faults.unstopped[0] != '\0')
-		json_sentence(
-		    problems,
-		    "%s may still run on %s: its stop after an edit has failed; stop it by hand, "
-		    "then run `failoverd clear %s %s`",
-		    faults.unstopped, node, name, node);
+		json_sentence(problems,
+		              "resource %s may still run on %s: stopping it after a configuration "
+		              "change failed; stop it by hand, then run `failoverd clear %s %s`",
+		              faults.unstopped, node, name, node);
 }
 
 /* Writes a resource's detail. On the owner this is the full text, which may be longer than fits
@@ -277,20 +277,23 @@ static void warn_of_optional(cJSON *risks, const struct config_resource *resourc
 	if (!is_missing(report) && (report->state != RESOURCE_STARTING || detail[0] == '\0'))
 		return;
 	if (resource->type == RESOURCE_DNS)
-		json_sentence(risks, "%s: %s may not resolve to %s: %s", resource->name,
+		json_sentence(risks, "%s: DNS name %s may not resolve to %s: %s", resource->name,
 		              resource->record, owner, why);
 	else
-		json_sentence(risks, "%s: the role runs without it: %s", resource->name, why);
+		json_sentence(
+		    risks, "%s: this optional resource is not up, and the role runs without it: %s",
+		    resource->name, why);
 }
 
 static void warn_of_critical(cJSON *problems, const char *role, const char *owner, const char *name,
                              enum resource_state state, const char *detail)
 {
 	if (state == RESOURCE_STOPPED)
-		json_sentence(problems, "%s is not up on %s: %s was %s", role, owner, name, detail);
+		json_sentence(problems, "%s is not up on %s: resource %s was %s", role, owner, name,
+		              detail);
 	else
-		json_sentence(problems, "%s is not up on %s: %s %s %s%s%s", role, owner, name,
-		              state == RESOURCE_FAILED ? "has" : "is", resource_word(state),
+		json_sentence(problems, "%s is not up on %s: resource %s %s %s%s%s", role, owner,
+		              name, state == RESOURCE_FAILED ? "has" : "is", resource_word(state),
 		              detail[0] != '\0' ? ": " : "", detail);
 }
 
@@ -519,9 +522,11 @@ static void report_failures(cJSON *problems, const struct status_sources *from,
 		    !status_resource_report(from, resource, view->owner, now, &seen) ||
 		    seen.report.state != RESOURCE_FAILED)
 			continue;
-		json_sentence(problems, "%s stays on %s during maintenance, although %s has failed",
-		              config->setup.roles[r].name, config->setup.members[view->owner].name,
-		              config->resources[resource].name);
+		json_sentence(
+		    problems,
+		    "role %s stays on %s during maintenance, although resource %s has failed",
+		    config->setup.roles[r].name, config->setup.members[view->owner].name,
+		    config->resources[resource].name);
 	}
 }
 

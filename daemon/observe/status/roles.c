@@ -174,7 +174,7 @@ static void warn_of_copy(const struct status_health *health, const struct member
 	if (source == ROLES_MAX || view->owner == NO_MEMBER || view->owner_phase != PHASE_UP)
 		return;
 	if (placement_forbids(member, view->setup_role, view->owner).kind == CONSTRAINT_REPLICA)
-		json_sentence(health->problems, "%s runs on %s, whose copy of %s is not current",
+		json_sentence(health->problems, "%s runs on %s, whose replica of %s is out of date",
 		              name, setup->members[view->owner].name, setup->roles[source].name);
 	else if (read_only_penalty(member, view->setup_role, view->owner) > 0)
 		json_sentence(health->warnings, "%s runs on the primary of %s, not on a replica",
@@ -193,8 +193,8 @@ static void warn_of_second(cJSON *problems, const struct status_sources *from, c
 		if (!view->candidates[i].may_run)
 			continue;
 		json_sentence(problems,
-		              "%s may still run on %s: its stop has not succeeded; see the log "
-		              "there, stop it by hand, then run `failoverd clear %s %s`",
+		              "%s may still run on %s: stopping the role has not succeeded; see "
+		              "the log there, stop it by hand, then run `failoverd clear %s %s`",
 		              name, node, name, node);
 	}
 }
@@ -222,8 +222,8 @@ static void warn_of_retired(cJSON *problems, const struct status_sources *from, 
 
 		if (may_run && !is_candidate(view, i))
 			json_sentence(problems,
-			              "%s may still run on %s: its stop has not succeeded; see "
-			              "`failoverd status` there",
+			              "%s may still run on %s: stopping the role has not "
+			              "succeeded; see `failoverd status` there",
 			              name, setup->members[i].name);
 		else if (!may_run && is_removed && member_is_releasing(from->member, role, i, now))
 			json_sentence(problems, "%s is not down yet: stopping on %s", name,
@@ -279,7 +279,6 @@ static bool is_followed_nowhere(const struct role_view *view)
 static const char *stopped_leader(const struct status_sources *from, const struct role_view *view)
 {
 	struct role_view other = *view;
-
 	while (other.leader != ROLES_MAX) {
 		member_view_role(from->member, other.leader, from->member->now, &other);
 		if (other.wanted == WANTED_STOPPED)
@@ -314,22 +313,23 @@ static void explain_role(cJSON *problems, const struct status_sources *from, con
 		              phase_word(view->owner_phase),
 		              from->config->setup.members[view->owner].name);
 	else if (!quorum)
-		json_sentence(problems, "%s: owner unknown: no quorum here", name);
+		json_sentence(problems, "%s: owner unknown, as this member has no quorum", name);
 	else if (stopped_leader(from, view) != NULL)
-		json_sentence(problems, "%s is down: it follows %s, which is stopped", name,
-		              stopped_leader(from, view));
+		json_sentence(problems, "%s is down: it must run with role %s, which is stopped",
+		              name, stopped_leader(from, view));
 	else if (status_copies_outage(from, view->setup_role, from->member->now, copies))
 		json_sentence(problems, "%s %s", name, copies);
 	else if (stuck_on(view) != NO_MEMBER && !waits)
-		json_sentence(problems, "%s has no owner until its stop on %s succeeds", name,
-		              from->config->setup.members[stuck_on(view)].name);
+		json_sentence(problems, "role %s has no owner until it has been stopped on %s",
+		              name, from->config->setup.members[stuck_on(view)].name);
 	else if (view->obstacle == OBSTACLE_FENCE_FAILED && view->retrying)
 		json_sentence(problems, "%s %s no owner: %s; retry in %s", name,
 		              may_run_somewhere(view) ? "has" : "is down: it has",
 		              obstacle_text(view->obstacle), wait);
 	else if (is_followed_nowhere(view))
 		json_sentence(problems,
-		              "%s is down: the system it follows runs on no reachable node", name);
+		              "%s is down: the external system it follows is on no reachable node",
+		              name);
 	else
 		json_sentence(problems, "%s %s no owner%s%s", name,
 		              may_run_somewhere(view) ? "has" : "is down: it has",
@@ -356,15 +356,15 @@ static void advise_on_stale_vote(cJSON *warnings, const struct member *member, c
                                  struct stale_vote stale)
 {
 	const char *holder = member->setup->members[stale.holder].name;
-	char remedy[2 * NAME_BYTES] = "bring another voter back";
+	char remedy[2 * NAME_BYTES] = "bring another voter back online";
 	struct membership_view voters;
 
 	member_view_membership(member, member->now, &voters);
 	if (voters.spare > 0 || (voters.present >> stale.holder & 1) == 0)
 		(void)snprintf(remedy, sizeof remedy, "switch %s off", holder);
 	json_sentence(warnings,
-	              "%s keeps its vote for %s with %s, which it does not hear: "
-	              "reconnect the two, or %s",
+	              "%s keeps its vote for role %s with node %s, which it does not hear, so it "
+	              "cannot vote for another node: reconnect the two, or %s",
 	              member->setup->members[stale.voter].name, role, holder, remedy);
 }
 
@@ -393,15 +393,15 @@ static void advise(cJSON *warnings, const struct status_sources *from, const cha
 	else if (stale.voter != NO_MEMBER)
 		advise_on_stale_vote(warnings, from->member, name, stale);
 	else if (is_about_votes(view->obstacle))
-		json_sentence(warnings, "%s does not acquire %s: %s",
+		json_sentence(warnings, "%s does not acquire role %s: %s",
 		              members[from->config->setup.self].name, name,
 		              obstacle_text(view->obstacle));
 	else if (view->obstacle == OBSTACLE_NONE && claim->epoch > claim->won &&
 	         claim->state <= CLAIM_SEEKING)
 		json_sentence(warnings,
-		              "%s has requested votes for %s, and has no majority yet; if that "
-		              "lasts, a voter has promised its resources under another name, or "
-		              "its log gives another reason",
+		              "%s has requested votes for role %s, and has no majority yet; if "
+		              "that lasts, a voter has promised the role's resources under another "
+		              "role name, or the voter's log gives another reason",
 		              members[from->config->setup.self].name, name);
 }
 
@@ -419,7 +419,7 @@ void status_forecast_reason(const struct setup *setup, const struct forecast_rol
 	if (role->is_uncertain && role->deaf == NO_MEMBER)
 		(void)snprintf(out, FORECAST_TEXT_BYTES, "no quorum here");
 	else if (role->is_uncertain)
-		(void)snprintf(out, FORECAST_TEXT_BYTES, "%s does not hear %s",
+		(void)snprintf(out, FORECAST_TEXT_BYTES, "%s does not receive the heartbeats of %s",
 		               setup->members[role->deaf].name, setup->members[role->unheard].name);
 	else if (role->readiness != READY)
 		(void)snprintf(out, FORECAST_TEXT_BYTES, "%s: %s",
@@ -466,7 +466,7 @@ static void warn_of_exposure(cJSON *outages, const struct setup *setup,
 	else
 		json_sentence(outages, "%s %s no standby: %s", name,
 		              is_uncertain ? "may have" : "has",
-		              reason[0] != '\0' ? reason : "no other node can acquire it");
+		              reason[0] != '\0' ? reason : "no other node can acquire the role");
 }
 
 /* If a role fails everywhere, the nodes are not to blame. */
@@ -664,7 +664,7 @@ static void judge_role(const struct status_health *health, const struct status_s
 	}
 	if (view->is_phase_unknown)
 		json_sentence(health->warnings,
-		              "%s is on %s, as %s shows; only its owner knows whether it is up",
+		              "role %s is on %s, as %s shows; only that node knows if it is up",
 		              name, setup->members[view->owner].name,
 		              setup->members[view->shown_by].name);
 	if (!view->is_phase_unknown &&

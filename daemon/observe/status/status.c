@@ -58,11 +58,13 @@ static void judge_quorum(const struct status_health *health, const struct setup 
 		              "losing one more voter loses quorum: %u of %u reachable, %u needed",
 		              view->voters_heard, view->voters_total, view->votes_needed);
 	else if (is_last && view->file_voters_differ && view->voters_total == 1)
-		json_sentence(health->outages, "losing the only voter loses quorum");
+		json_sentence(
+		    health->outages,
+		    "the cluster has only one voter, and loses quorum if that voter fails");
 	else if (is_last && view->file_voters_differ)
 		json_sentence(health->outages,
-		              "losing one voter loses quorum: all %u are needed until the voters "
-		              "of the configuration count",
+		              "losing one voter loses quorum: all %u are needed until the change "
+		              "to the configured voters is complete",
 		              view->votes_needed);
 	else if (is_last && view->voters_total == 2 && !setup->is_pair)
 		json_sentence(health->outages, "losing either voter loses quorum: add a witness");
@@ -115,10 +117,9 @@ static void add_self(cJSON *json, const struct status_health *health,
 	add_disarmed(json, health, &from->config->setup, &view);
 	judge_quorum(health, &from->config->setup, &view);
 	if (view.relearning && member_cluster_id(from->member) != CLUSTER_ID_NONE)
-		json_sentence(
-		    health->warnings,
-		    "this member has no state, or one that was restored or damaged: it votes "
-		    "once the others have admitted it");
+		json_sentence(health->warnings,
+		              "this member's saved cluster state is missing, damaged or restored "
+		              "from a backup: it votes once the others have admitted it");
 	status_voters(json, health, from->member, now);
 }
 

@@ -19,16 +19,18 @@ static const struct {
     [HINDRANCE_NONE] = {"", ""},
     [HINDRANCE_JOINING] = {"joining", "this member has no state and belongs to no cluster yet"},
     [HINDRANCE_NO_QUORUM] = {"no-quorum", "the reachable members are not a majority"},
-    [HINDRANCE_UNSETTLED] = {"unsettled",
-                             "promises from before the last change of the voters have to expire"},
+    [HINDRANCE_UNSETTLED] = {"unsettled", "the next change waits until the votes given before the "
+                                          "last change of the voters have expired"},
     [HINDRANCE_FILES] = {"files-differ", "has a configuration with different voters"},
     [HINDRANCE_ABSENT] = {"absent", "gets its vote when it is ready and reachable"},
     [HINDRANCE_TOO_FEW] = {"too-few",
                            "the reachable voters would not be a majority after the change"},
-    [HINDRANCE_OPINIONS] = {"opinions", "no majority wants the same change of the voters"},
-    [HINDRANCE_INCOMPLETE] = {"incomplete", "a voter has lost its state"},
-    [HINDRANCE_FORGOTTEN] = {"forgotten", "every voter has lost its state: run `failoverd "
-                                          "force-quorum` on the node that knows most"},
+    [HINDRANCE_OPINIONS] = {"opinions",
+                            "no majority of the members agrees on which voter to add or remove"},
+    [HINDRANCE_INCOMPLETE] = {"incomplete", "a voter has lost its saved cluster state"},
+    [HINDRANCE_FORGOTTEN] = {"forgotten",
+                             "every voter has lost its state: run `failoverd force-quorum` on the "
+                             "node with the most recent information"},
 };
 
 /* The word and text for each state of a pair. The text is reported as a risk; it is NULL if there
@@ -37,7 +39,9 @@ static const struct {
 	const char *word, *text;
 } pair_states[PAIR_STATES] = {
     [PAIR_NONE] = {"", NULL},
-    [PAIR_FORMING] = {"forming", "this node could not continue without the other one yet"},
+    [PAIR_FORMING] =
+	{"forming",
+         "this node is not yet ready to continue alone if the other node of the pair fails"},
     [PAIR_READY] = {"ready", NULL},
     [PAIR_FENCING] = {"fencing", "the other node is unreachable and is being fenced"},
     [PAIR_FENCE_FAILED] = {"fence-failed", "the other node could not be fenced: see the log"},
@@ -85,7 +89,8 @@ static void describe_change(const struct setup *setup, const struct membership_v
 	buffer_add(out, "the voters are changing: %s %s its vote, ",
 	           names_of_id(setup, view->change.member, spare),
 	           view->change.kind == CHANGE_ADD ? "gets" : "loses");
-	buffer_add(out, "%u of %u accepted", view->accepted, view->needed);
+	buffer_add(out, "%u of the %u required voters have accepted the change", view->accepted,
+	           view->needed);
 }
 
 static void describe_hindrance(const struct setup *setup, const struct membership_view *view,
@@ -105,7 +110,7 @@ static void describe_hindrance(const struct setup *setup, const struct membershi
 	else
 		buffer_add(out, "%s", hindrances[view->hindrance].text);
 	if (view->hindrance == HINDRANCE_NO_QUORUM && passive != NO_MEMBER)
-		buffer_add(out, " without %s, which takes no part in changes",
+		buffer_add(out, " without witness %s, which takes no part in changes of the voters",
 		           setup->members[passive].name);
 }
 
@@ -118,7 +123,7 @@ static void describe_wait(const struct setup *setup, const struct membership_vie
 	const bool is_routine =
 	    view->hindrance == HINDRANCE_UNSETTLED && !view->is_closed && view->unheard == 0;
 	if (view->awaited == 0)
-		buffer_add(out, "earlier promises to expire");
+		buffer_add(out, "earlier votes to expire");
 	else if (!is_routine)
 		buffer_add(out, "; if the wait does not end, see `failoverd help force-quorum`");
 }
@@ -155,7 +160,8 @@ static void describe_state(const struct setup *setup, const struct membership_vi
 	if (view->hindrance == HINDRANCE_FORGOTTEN)
 		buffer_add(out, "%s", hindrances[view->hindrance].text);
 	else if (view->is_closed)
-		describe_wait(setup, view, "the forced voters do not count yet", out);
+		describe_wait(setup, view,
+		              "the voters set by `failoverd force-quorum` do not count yet", out);
 	else if (view->hindrance == HINDRANCE_JOINING)
 		describe_founding(setup, view, out);
 	else if (is_under_way(view))
@@ -274,17 +280,17 @@ void status_voters(cJSON *to, const struct status_health *health, const struct m
 	if (text.length > 0 && !text.has_failed)
 		json_sentence(health->warnings, "%s", text.text);
 	buffer_clear(&text);
-	report_members(health->problems, setup, view.apart,
-	               "in another generation of the voter set; the two sides merge once packets "
-	               "pass both ways and both can write their state");
+	report_members(
+	    health->problems, setup, view.apart,
+	    "disagrees with this member about who the voters are (another generation of the voter "
+	    "set); the two sides merge once packets pass both ways and both can write their state");
 	report_members(health->risks, setup, view.left_behind,
-	               "not heard since quorum was forced; roles may run twice unless started with "
-	               "`run --join`");
+	               "not heard since quorum was forced; roles may run twice unless the daemon "
+	               "there is started with `failoverd run --join`");
 	if (view.has_foreign_store)
-		report_members(
-		    health->problems, setup, member_bit(setup_passive(setup)),
-		    "its store holds the votes of a cluster that this member does not belong "
-		    "to; check whether hosts of that cluster still run");
+		report_members(health->problems, setup, member_bit(setup_passive(setup)),
+		               "this witness holds the votes of a cluster that this member does "
+		               "not belong to; check whether hosts of that cluster still run");
 	advise(health->warnings, member, &view, now);
 	warn_of_force(health->warnings, member, &view);
 }

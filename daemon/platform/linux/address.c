@@ -518,7 +518,8 @@ enum code network_extend(struct network *network, const struct network_address *
 		reason = extend_one(network, address, &search, i, seconds);
 	}
 	if (reason == 0 && !is_found)
-		return error_set(error, CODE_NOT_FOUND, "the address is not on this host");
+		return error_set(error, CODE_NOT_FOUND,
+		                 "the virtual address is no longer on this host");
 	return reason == 0 ? CODE_OK : failure(address, "extend", reason, error);
 }
 
@@ -546,8 +547,8 @@ static enum code report_loss(const struct network_address *address, struct netli
 {
 	return error_set(
 	    error, CODE_DAMAGED,
-	    "promote_secondaries cannot be set, so removing %s affected other addresses "
-	    "of this host: %u of %u are restored; check its addresses and routes",
+	    "promote_secondaries cannot be set, so removing %s also removed other addresses of "
+	    "this host: %u of %u are restored; check its addresses and routes",
 	    address_string(&address->address).text, loss.restored, loss.lost);
 }
 
@@ -622,10 +623,11 @@ enum code network_find(struct network *network, const struct address *address,
 	struct search search = {.address = address};
 	int reason = look_up(network, &search);
 	if (reason != 0)
-		return error_set(error, CODE_SYSTEM, "cannot check whether this host has %s: %s",
-		                 text, strerror(reason));
+		return error_set(error, CODE_SYSTEM,
+		                 "cannot check whether this host has address %s: %s", text,
+		                 strerror(reason));
 	if (search.count == 0 || if_indextoname(search.found[0].index, name) == NULL)
-		return error_set(error, CODE_NOT_FOUND, "%s is not on this host", text);
+		return error_set(error, CODE_NOT_FOUND, "address %s is not on this host", text);
 	snprintf(place->interface, sizeof place->interface, "%s", name);
 	report_swallowed(address, search.found[0].index, search.found[0].prefix, place);
 	return CODE_OK;
@@ -645,11 +647,11 @@ static const struct obstacle {
 	enum affected affected;
 	const char *expected;
 } obstacles[] = {
-    {"arp_ignore", IPV4_DEVCONF_ARP_IGNORE, 8, 8, AFFECTS_ALL, "expected 0 or 1"},
+    {"arp_ignore", IPV4_DEVCONF_ARP_IGNORE, 8, 8, AFFECTS_ALL, "set this sysctl to 0 or 1"},
     {"arp_ignore", IPV4_DEVCONF_ARP_IGNORE, 2, 7, AFFECTS_MAC,
-     "a virtual MAC address needs 0 or 1"},
-    {"arp_ignore", IPV4_DEVCONF_ARP_IGNORE, 2, 2, AFFECTS_ALONE, "expected 0 or 1"},
-    {"rp_filter", IPV4_DEVCONF_RP_FILTER, 1, 1, AFFECTS_APART, "expected 0 or 2"},
+     "a virtual MAC needs this sysctl at 0 or 1"},
+    {"arp_ignore", IPV4_DEVCONF_ARP_IGNORE, 2, 2, AFFECTS_ALONE, "set this sysctl to 0 or 1"},
+    {"rp_filter", IPV4_DEVCONF_RP_FILTER, 1, 1, AFFECTS_APART, "set this sysctl to 0 or 2"},
 };
 
 static bool is_affected(struct network *network, const struct network_address *address,

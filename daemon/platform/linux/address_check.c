@@ -162,14 +162,14 @@ enum code address_check_redirects(const struct address *address, struct error *e
 	char chain[CHAIN_BYTES] = "";
 
 	if (address->family == AF_INET6 && find_redirect(chain) == EPERM)
-		return error_set(
-		    error, CODE_DENIED,
-		    "the firewall cannot be read without CAP_NET_ADMIN; an IPv6 redirect "
-		    "there would take this address instead of the host's own");
+		return error_set(error, CODE_DENIED,
+		                 "cannot check the firewall for redirect rules without "
+		                 "CAP_NET_ADMIN; an IPv6 redirect would send traffic to this "
+		                 "virtual address instead of the host's own");
 	if (chain[0] == '\0')
 		return CODE_OK;
 	return error_set(error, CODE_EXISTS,
-	                 "%s has a redirect, which for IPv6 sends traffic to this virtual address "
-	                 "instead of the host's own while the role is here: use dnat",
+	                 "firewall %s has a redirect, which for IPv6 sends traffic to this virtual "
+	                 "address instead of the host's own while the role is here: use dnat",
 	                 chain);
 }

@@ -271,8 +271,8 @@ static enum code announce_open(struct network *network, struct network_frames *f
 	if (frames->fd >= 0)
 		return CODE_OK;
 	return error_set(error, errno == EPERM ? CODE_DENIED : CODE_SYSTEM,
-	                 "cannot announce addresses: %s%s", strerror(errno),
-	                 errno == EPERM ? " (the daemon needs CAP_NET_RAW)" : "");
+	                 "cannot announce virtual addresses to the local network: %s%s",
+	                 strerror(errno), errno == EPERM ? " (the daemon needs CAP_NET_RAW)" : "");
 }
 
 /* Returns the part of `network` that sends and receives frames for the address's family. */
@@ -331,9 +331,9 @@ enum code network_announce(struct network *network, const struct network_address
 	}
 	if (reason == 0)
 		return CODE_OK;
-	return error_set(error, CODE_SYSTEM, "announcement of %s on %s was lost: %s",
-	                 address_string(&address->address).text, address->interface,
-	                 strerror(reason));
+	return error_set(
+	    error, CODE_SYSTEM, "cannot send the announcement of address %s on interface %s: %s",
+	    address_string(&address->address).text, address->interface, strerror(reason));
 }
 
 /* Finds the source address from which the kernel itself would send to `to`. Unlike listing the
@@ -536,7 +536,8 @@ static enum code attach_filter(const struct network_frames *frames,
 	for (const struct network_conflicts *each = frames->rivals; each != NULL; each = each->next)
 		if (!filter_pass_if(&filter, each->address->address.bytes + last))
 			return error_set(error, CODE_TOO_LARGE,
-			                 "too many addresses to watch for conflicts");
+			                 "this host has more virtual addresses than the packet "
+			                 "filter for conflicts can hold");
 	return filter_attach_strict(&filter, frames->fd, error);
 }
 

@@ -101,6 +101,7 @@ enum code platform_boot(struct boot *boot, struct error *error)
 		return error_set(error, CODE_SYSTEM, "%s: %s", BOOT_ID_PATH, strerror(errno));
 	text[length] = '\0';
 	if (!parse_boot(text, boot))
-		return error_set(error, CODE_SYSTEM, "%s: not a boot id", BOOT_ID_PATH);
+		return error_set(error, CODE_SYSTEM, "%s does not contain a valid boot id",
+		                 BOOT_ID_PATH);
 	return CODE_OK;
 }

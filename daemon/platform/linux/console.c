@@ -94,7 +94,7 @@ enum code console_open_browser(uv_loop_t *loop, const char *url, char redirect[F
 
 	redirect[0] = '\0';
 	if (geteuid() == 0)
-		return error_set(error, CODE_DENIED, "a browser should not run as root");
+		return error_set(error, CODE_DENIED, "refusing to start a browser as root");
 	if (write_redirect(url, redirect, error) != CODE_OK)
 		return error->code;
 	uv_process_t *opener = calloc(1, sizeof *opener);

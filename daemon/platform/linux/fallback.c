@@ -44,5 +44,6 @@ struct filter *fallback_permit(const char *run_dir, struct instant until)
 enum code fallback_remove(struct filter *permit, const char *run_dir, struct error *error)
 {
 	(void)permit, (void)run_dir;
-	return error_set(error, CODE_NOT_FOUND, "there is no address filter");
+	return error_set(error, CODE_NOT_FOUND,
+	                 "there is no fallback address filter to remove: Linux does not use one");
 }

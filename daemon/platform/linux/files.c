@@ -506,8 +506,10 @@ enum code platform_secret_share(const char *path, struct error *error)
 	if (fd >= 0)
 		close(fd);
 	return is_done ? CODE_OK
-	               : error_set(error, CODE_SYSTEM, "%s: chgrp %s: %s", path, UNIT_NAME,
-	                           strerror(reason));
+	               : error_set(
+			     error, CODE_SYSTEM,
+			     "cannot give file %s to group %s, so that the daemon can read it: %s",
+			     path, UNIT_NAME, strerror(reason));
 }
 
 bool platform_secret_handed(const char *name, char *path, size_t size)
@@ -565,7 +567,8 @@ enum code platform_shared_find(const char *path, size_t size, void **memory, str
 	if (fd >= 0)
 		close(fd);
 	if (mapped == MAP_FAILED)
-		return error_set(error, CODE_NOT_FOUND, "%s: missing or not usable", path);
+		return error_set(error, CODE_NOT_FOUND,
+		                 "shared memory file %s is missing or not usable", path);
 	*memory = mapped;
 	return CODE_OK;
 }

@@ -259,7 +259,7 @@ enum code gate_guard(struct gate *gate, const struct network_address *address, u
 	const struct gate_key key = key_of(&address->address);
 	enum code code = put_address(gate, &key, slot, error);
 	if (code != CODE_OK) {
-		return error_wrap(error, "the packet gate cannot guard %s",
+		return error_wrap(error, "the packet gate cannot guard address %s",
 		                  address_string(&address->address).text);
 	}
 	unsigned index = address->index;
@@ -281,7 +281,9 @@ enum code gate_guard_processes(struct gate *gate, const struct gate_processes *p
 	                      ? service_group_find(processes->service)
 	                      : open(processes->group, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (group < 0)
-		return error_set(error, CODE_NOT_FOUND, "the resource has no control group");
+		return error_set(error, CODE_NOT_FOUND,
+		                 "the packet gate cannot guard the resource's processes: they have "
+		                 "no control group");
 	const enum code code = gate_group_attach(&gate->load, gate->directory, group, slots, error);
 	(void)close(group);
 	return code;

@@ -223,7 +223,8 @@ enum code guard_channel_watch(struct guard_channel *channel, uv_loop_t *loop,
 	channel->context = context;
 	int failed = watch_open(&channel->watch, loop, channel->fd, on_readable, channel);
 	if (failed != 0)
-		return error_set(error, CODE_SYSTEM, "cannot watch the guard: %s",
+		return error_set(error, CODE_SYSTEM,
+		                 "cannot watch the connection to the guard process: %s",
 		                 uv_strerror(failed));
 	return CODE_OK;
 }

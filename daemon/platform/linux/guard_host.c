@@ -462,7 +462,7 @@ static bool find_worker(const struct worker_id *worker, struct process *facts)
 	       facts->started == worker->started && may_be_worker(worker->pid);
 }
 
-const char GUARD_HOST_AFTERMATH[] = "its processes and services may have kept running";
+const char GUARD_HOST_AFTERMATH[] = "the roles' processes and services may have kept running";
 
 bool guard_host_worker_lives(const struct worker_id *worker)
 {

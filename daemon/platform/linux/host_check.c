@@ -58,7 +58,8 @@ enum code platform_check_right(int64_t pid, enum right right, struct error *erro
 {
 	if (pid < 0)
 		return error_set(error, CODE_SYSTEM,
-		                 "the daemon's process is not visible from here");
+		                 "the daemon's process is not visible from this PID namespace, so "
+		                 "its capabilities are unknown");
 	if (pid == 0)
 		pid = starter_pid();
 	struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3,
@@ -72,8 +73,9 @@ enum code platform_check_right(int64_t pid, enum right right, struct error *erro
 		if ((data[one->number / 32].permitted & 1U << one->number % 32) == 0)
 			text_append_item(list, sizeof list, ", ", one->name);
 	if (list[0] == '\0' && right == RIGHT_USERS && has_fixed_groups(pid))
-		return error_set(error, CODE_DENIED,
-		                 "the user namespace of the daemon has no other users");
+		return error_set(
+		    error, CODE_DENIED,
+		    "the daemon cannot switch users: its user namespace has no other users");
 	if (list[0] == '\0')
 		return CODE_OK;
 	return error_set(error, CODE_DENIED, "%s missing (root and the systemd unit have them)",
@@ -99,8 +101,8 @@ enum code platform_check_port(const struct address *address, uint16_t port, stru
 	if (reason == EADDRNOTAVAIL)
 		return address_is_missing(address, error);
 	if (reason != 0)
-		return error_set(error, CODE_SYSTEM, "UDP port %u of %s: %s", port, text,
-		                 strerror(reason));
+		return error_set(error, CODE_SYSTEM, "cannot bind to UDP port %u of %s: %s", port,
+		                 text, strerror(reason));
 	return CODE_OK;
 }
 
@@ -172,8 +174,8 @@ enum code platform_check_clock(struct error *error)
 		return CODE_OK;
 	return error_set(
 	    error, CODE_UNSUPPORTED,
-	    "chronyd runs and may slew the clock by up to %s, more than promises allow for, which "
-	    "shortens leases: add `maxslewrate %.0f` to its configuration",
+	    "chronyd runs and may slew the clock by up to %s, more than failoverd's timing allows "
+	    "for, which shortens leases: add `maxslewrate %.0f` to its configuration",
 	    limit > 0 ? "its maxslewrate" : "8.3 %", bound);
 }
 
@@ -185,7 +187,7 @@ enum code platform_check_hard_links(struct error *error)
 	const bool is_off = fgetc(file) == '0';
 	(void)fclose(file);
 	return is_off ? error_set(error, CODE_INVALID,
-	                          "the daemon's user may link to the files of root: set the sysctl "
-	                          "fs.protected_hardlinks to 1")
+	                          "the daemon's user can create hard links to root's files, which "
+	                          "is a security risk: set the sysctl fs.protected_hardlinks to 1")
 	              : CODE_OK;
 }

@@ -43,9 +43,8 @@ enum code platform_check_firewall(const char *receiver, bool is_tcp, uint16_t po
 	(void)receiver;
 	(void)is_tcp;
 	(void)port;
-	return error_set(
-	    error, CODE_UNSUPPORTED,
-	    "the firewall cannot be checked: netfilter gives no verdict without a packet");
+	return error_set(error, CODE_UNSUPPORTED,
+	                 "on Linux, failoverd cannot check whether the firewall allows a port");
 }
 
 enum code platform_check_boot(const char *state_dir, struct error *error)
@@ -66,7 +65,9 @@ enum code platform_check_boot(const char *state_dir, struct error *error)
 	enum code code = CODE_UNSUPPORTED;
 
 	if (state == NULL)
-		return error_set(error, code, "no systemd unit is known to run this daemon");
+		return error_set(error, code,
+		                 "cannot tell whether failoverd starts at boot: no systemd unit is "
+		                 "known to run this daemon");
 	state[strcspn(state, "\n")] = '\0';
 	code = strcmp(state, "enabled") == 0
 	           ? CODE_OK
@@ -86,7 +87,8 @@ void platform_run_as_service(void)
 static enum code advise(const char *what, struct error *error)
 {
 	return error_set(error, CODE_UNSUPPORTED,
-	                 "the daemon of this host is a systemd unit: systemctl %s failoverd", what);
+	                 "systemd manages the daemon on this host: use systemctl %s failoverd",
+	                 what);
 }
 
 enum code platform_install_directory(const char *path, struct error *error)
@@ -121,8 +123,8 @@ enum code platform_stop_service(struct span limit, struct error *error)
 static enum code refuse(const char *path, const char *who, const char *remedy, struct error *error)
 {
 	return error_set(error, CODE_DENIED,
-	                 "%s: %s can change it, and so run programs here as root: %s %s", path, who,
-	                 remedy, path);
+	                 "%s: %s can change this path, and so run programs here as root: run %s %s",
+	                 path, who, remedy, path);
 }
 
 /* Checks who can write to `path` by its mode, because in the unit's sandbox access(2) finds

@@ -71,7 +71,8 @@ enum code kerberos_try_spn(const char *spn, const char *keytab, struct error *er
 	void *name = NULL, *client = NULL, *server = NULL;
 	uint32_t minor = 0;
 	if (!library_load(&file, 1, functions, sizeof functions / sizeof *functions))
-		return error_set(error, CODE_UNSUPPORTED, "%s is not installed", file);
+		return error_set(error, CODE_UNSUPPORTED,
+		                 "the Kerberos library %s is not installed", file);
 	(void)setenv("KRB5_KTNAME", keytab, 1);
 	/* no replay cache: the ticket never leaves this process */
 	(void)setenv("KRB5RCACHETYPE", "none", 1);

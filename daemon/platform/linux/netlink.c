@@ -103,7 +103,8 @@ static enum code open_network(struct network **network, bool is_deaf, struct err
 	made->requests = open_requests();
 	made->news = is_deaf ? NULL : open_news();
 	if (made->control < 0 || made->requests == NULL || (made->news == NULL && !is_deaf)) {
-		error_set(error, CODE_SYSTEM, "cannot talk to the kernel about the network: %s",
+		error_set(error, CODE_SYSTEM,
+		          "cannot open a netlink socket to manage the network: %s",
 		          strerror(errno));
 		network_close(made);
 		return CODE_SYSTEM;
@@ -485,7 +486,8 @@ enum code network_listen(struct network_listener **listener, struct network *net
 	}
 	if (failed != 0) {
 		free(made);
-		return error_set(error, CODE_SYSTEM, "cannot watch the network: %s",
+		return error_set(error, CODE_SYSTEM,
+		                 "cannot watch for changes of network interfaces and addresses: %s",
 		                 uv_strerror(failed));
 	}
 	*listener = made;

@@ -136,8 +136,9 @@ enum code permits_open(struct permits **permits, const char *run_dir, struct err
 		code = platform_shared_open(path, sizeof **permits, &mapped, &is_cut, error);
 	else if ((mapped = map_trusted(path)) == NULL &&
 	         (!make_trusted(path) || (mapped = map_trusted(path)) == NULL))
-		return error_set(error, CODE_SYSTEM, "%s: cannot create it as root: %s", path,
-		                 strerror(errno));
+		return error_set(error, CODE_SYSTEM,
+		                 "cannot create %s, the list of permitted commands, as root: %s",
+		                 path, strerror(errno));
 	if (code != CODE_OK)
 		return code;
 	*permits = mapped;

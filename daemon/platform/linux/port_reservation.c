@@ -46,7 +46,7 @@ enum code platform_reserve_port(uint16_t port, struct error *error)
 	if (manager < 0)
 		return error_set(
 		    error, CODE_UNSUPPORTED,
-		    "only systemd can keep a port reserved: start failoverd-port.service");
+		    "cannot reserve the UDP port outside systemd: start failoverd-port.service");
 	const int ipv4 = reserve(manager, AF_INET, port), ipv6 = reserve(manager, AF_INET6, port);
 	(void)close(manager);
 	if (ipv4 == 0 && ipv6 == 0)

@@ -127,8 +127,9 @@ static enum code taken(int fd, const char *path, struct error *error)
 	const long pid = holder_of(fd);
 
 	if (pid < 0)
-		return error_set(error, CODE_EXISTS, "%s is locked%s", path,
-		                 pid == LOCK_HOLDER_HIDDEN ? " in another PID namespace" : "");
+		return error_set(
+		    error, CODE_EXISTS, "%s is locked%s", path,
+		    pid == LOCK_HOLDER_HIDDEN ? " by a process in another PID namespace" : "");
 	return error_set(error, CODE_EXISTS, "process %ld has locked %s", pid, path);
 }
 
@@ -292,8 +293,10 @@ enum code platform_choose_processors(uint64_t processors, struct error *error)
 			CPU_SET(i, &set);
 	if (sched_setaffinity(0, sizeof set, &set) == 0)
 		return CODE_OK;
-	return error_set(error, CODE_INVALID, "the daemon may run on any processor (`cpus`: %s)",
-	                 strerror(errno));
+	return error_set(
+	    error, CODE_INVALID,
+	    "cannot apply the `cpus` setting, so the daemon may run on any processor (%s)",
+	    strerror(errno));
 }
 
 /* MADV_POPULATE_READ, which older headers lack; kernels before 5.14 refuse it. */

@@ -91,7 +91,9 @@ enum code platform_write_before_reboot(const char *path, const char *text, struc
 	if (code == CODE_OK)
 		return CODE_OK;
 	if (code == CODE_TIMEOUT)
-		return error_set(error, code, "%s: the disk does not respond", path);
+		return error_set(error, code,
+		                 "cannot write %s before the reboot: the disk does not respond",
+		                 path);
 	if (reason == EACCES || reason == EPERM || reason == EROFS)
 		code = CODE_DENIED;
 	return error_set(error, code, "%s: %s", path, strerror(reason));

@@ -41,7 +41,8 @@ enum code routes_follow(struct network *network, struct error *error)
 	                             RTNLGRP_IPV6_RULE};
 	for (size_t i = 0; i < sizeof groups / sizeof *groups; i++)
 		if (netlink_subscribe(network, groups[i]) != 0)
-			return error_set(error, CODE_SYSTEM, "cannot watch the routes: %s",
+			return error_set(error, CODE_SYSTEM,
+			                 "cannot watch for changes of the routing tables: %s",
 			                 strerror(errno));
 	return CODE_OK;
 }
@@ -90,9 +91,10 @@ enum code routes_resolve(char text[ROUTE_TEXT_BYTES], struct error *error)
 		return CODE_OK;
 	const uint32_t number = find_table(entry.table.name);
 	if (number == 0)
-		return error_set(error, CODE_NOT_FOUND,
-		                 "table %s is not in /etc/iproute2/rt_tables; add it and reload",
-		                 entry.table.name);
+		return error_set(
+		    error, CODE_NOT_FOUND,
+		    "routing table %s is not in /etc/iproute2/rt_tables; add it and reload",
+		    entry.table.name);
 	return route_number_table(text, number)
 	           ? CODE_OK
 	           : error_set(error, CODE_TOO_LARGE,
@@ -254,12 +256,12 @@ static const char *explain(int reason)
 		int reason;
 		const char *text;
 	} texts[] = {
-	    {ENETUNREACH, "its gateway is in no network of this host"},
-	    {EHOSTUNREACH, "its gateway is in no network of this host"},
-	    {ENETDOWN, "its interface is down"},
-	    {ENODEV, "its interface does not exist"},
-	    {ENOENT, "this host does not know its routing table"},
-	    {EINVAL, "the kernel refuses it; is its source an address of this host?"},
+	    {ENETUNREACH, "the gateway is not in a directly connected network"},
+	    {EHOSTUNREACH, "the gateway is not in a directly connected network"},
+	    {ENETDOWN, "the network interface is down"},
+	    {ENODEV, "the network interface does not exist"},
+	    {ENOENT, "the routing table does not exist on this host"},
+	    {EINVAL, "the kernel refuses it; is the source address local?"},
 	    {EPERM, "the daemon needs CAP_NET_ADMIN"},
 	};
 	for (size_t i = 0; i < sizeof texts / sizeof *texts; i++)

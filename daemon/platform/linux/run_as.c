@@ -159,10 +159,11 @@ enum code platform_become_daemon(int64_t guard, struct error *text)
 		    "this host is checked as root, not as user %s, who has fewer rights: %s",
 		    UNIT_USER, strerror(errno));
 	limit_rights(guard);
-	(void)error_set(text, CODE_OK, "the rest is checked as user %s%s", UNIT_USER,
-	                guard <= 0     ? ", outside the sandbox of the unit, which is not running"
-	                : sees_sandbox ? ", in the sandbox of the running daemon"
-	                               : "");
+	(void)error_set(
+	    text, CODE_OK, "the remaining checks run as user %s%s", UNIT_USER,
+	    guard <= 0 ? ", outside the sandbox of failoverd's systemd unit, which is not running"
+	    : sees_sandbox ? ", in the sandbox of the running daemon"
+			   : "");
 	return CODE_OK;
 }
 
@@ -483,26 +484,30 @@ static const struct {
 	int code;
 	const char *why;
 } failures[] = {
-    {216, "one of its groups does not exist (216/GROUP): see SupplementaryGroups= in its drop-ins"},
-    {217, "its user does not exist (217/USER)"},
-    {218, "this host does not grant its capabilities (218/CAPABILITIES)"},
-    {226, "its mounts cannot be set up here (226/NAMESPACE); a directory of a drop-in that may be "
-          "missing needs a - before it"},
-    {228, "its system call filter cannot be set up here (228/SECCOMP)"},
-    {243, "its credentials cannot be read (243/CREDENTIALS)"},
+    {216, "one of the unit's groups does not exist (216/GROUP): see SupplementaryGroups= in its "
+          "drop-ins"},
+    {217, "the unit's user account does not exist (217/USER)"},
+    {218, "this host does not grant the capabilities that the unit asks for (218/CAPABILITIES)"},
+    {226, "the unit's mounts cannot be set up here (226/NAMESPACE); in a drop-in, put a - before "
+          "any directory that may be missing"},
+    {228, "the unit's system call filter cannot be set up here (228/SECCOMP)"},
+    {243, "systemd cannot read the unit's credential files (243/CREDENTIALS)"},
 };
 
 static enum code judge(int code, struct error *text)
 {
 	if (code < CODES_OF_SYSTEMD || code == NO_PROGRAM)
 		return error_set(text, CODE_UNSUPPORTED,
-		                 "systemd does not run this check in the sandbox of the unit");
+		                 "cannot test the sandbox of failoverd's unit: systemd did not run "
+		                 "the test in it");
 	for (size_t i = 0; i < sizeof failures / sizeof *failures; i++)
 		if (failures[i].code == code)
-			return error_set(text, CODE_SYSTEM, "the unit cannot be started: %s",
+			return error_set(text, CODE_SYSTEM,
+			                 "failoverd's systemd unit cannot be started: %s",
 			                 failures[i].why);
-	return error_set(text, CODE_SYSTEM,
-	                 "the unit cannot be started: it fails with systemd status %d", code);
+	return error_set(
+	    text, CODE_SYSTEM,
+	    "failoverd's systemd unit cannot be started: it fails with systemd status %d", code);
 }
 
 bool sandbox_has(int64_t pid)

@@ -410,7 +410,7 @@ static const struct {
     [SERVICE_FAULT_RESTARTED] = {"set Restart=no with systemctl edit ", ""},
     [SERVICE_FAULT_SILENT] = {"is dbus installed?", NULL},
     [SERVICE_FAULT_TRIGGER] = {"give it PartOf=", ""},
-    [SERVICE_FAULT_LEFT] = {"add it to the role, enable it, or give it PartOf=", ""},
+    [SERVICE_FAULT_LEFT] = {"add that unit to the role, enable it, or give it PartOf=", ""},
     [SERVICE_FAULT_USER] = {"systemd lets user ",
                             " start services only if polkit has a rule for it: set user = root"},
 };
@@ -437,13 +437,15 @@ enum code platform_registry_read(const char *path, uint8_t *bytes, size_t size, 
 	(void)bytes;
 	(void)size;
 	*length = 0;
-	return error_set(error, CODE_UNSUPPORTED, "%s: only Windows has a registry", path);
+	return error_set(error, CODE_UNSUPPORTED, "cannot read %s: only Windows has a registry",
+	                 path);
 }
 
 enum code platform_registry_walk(const char *path, struct registry_walk *walk, struct error *error)
 {
 	(void)walk;
-	return error_set(error, CODE_UNSUPPORTED, "%s: only Windows has a registry", path);
+	return error_set(error, CODE_UNSUPPORTED, "cannot read %s: only Windows has a registry",
+	                 path);
 }
 
 enum code platform_service_account(const char *service, uint8_t *bytes, size_t size, size_t *length,
@@ -452,15 +454,17 @@ enum code platform_service_account(const char *service, uint8_t *bytes, size_t s
 	(void)bytes;
 	(void)size;
 	*length = 0;
-	return error_set(error, CODE_UNSUPPORTED,
-	                 "%s: only Windows has service accounts to compare", service);
+	return error_set(
+	    error, CODE_UNSUPPORTED,
+	    "cannot compare the account of service %s: only Windows has service accounts", service);
 }
 
 enum code platform_file_version(const char *path, uint32_t version[FILE_VERSION_WORDS],
                                 struct error *error)
 {
 	(void)version;
-	return error_set(error, CODE_UNSUPPORTED, "%s: only Windows reads version resources", path);
+	return error_set(error, CODE_UNSUPPORTED,
+	                 "cannot read the file version of %s: that works only on Windows", path);
 }
 
 enum code platform_certificate_find(const char *place, uint8_t *bytes, size_t size, size_t *length,

@@ -184,21 +184,23 @@ static enum code refuse(const struct service_manager *manager, const sd_bus_erro
                         int result, struct error *error)
 {
 	if (manager->api.error_has_name(refusal, SD_BUS_ERROR_INTERACTIVE_AUTHORIZATION_REQUIRED))
-		return error_set(error, CODE_DENIED,
-		                 "%s: polkit has no rule that lets this user start it: install "
-		                 "what `failoverd config polkit` prints, or set user = root",
-		                 manager->unit);
+		return error_set(
+		    error, CODE_DENIED,
+		    "%s: polkit has no rule that lets this user start the unit: install what "
+		    "`failoverd config polkit` prints, or set user = root",
+		    manager->unit);
 	if (manager->api.error_has_name(refusal, SD_BUS_ERROR_ACCESS_DENIED))
 		return error_set(error, CODE_DENIED,
-		                 "%s: systemd lets only root start it, as polkit is not "
+		                 "%s: systemd lets only root start the unit, as polkit is not "
 		                 "installed or not running: set user = root, or install polkitd",
 		                 manager->unit);
 	if (manager->api.error_has_name(refusal, "org.freedesktop.systemd1.JobTypeNotApplicable"))
-		return error_set(error, CODE_UNSUPPORTED, "%s: systemd refuses: %s", manager->unit,
+		return error_set(error, CODE_UNSUPPORTED, "%s: systemd refuses the request: %s",
+		                 manager->unit,
 		                 refusal->message != NULL ? refusal->message : "not applicable");
 	if (refusal->message == NULL)
 		return fail(manager, result, error);
-	return error_set(error, CODE_SYSTEM, "%s: systemd refuses: %s", manager->unit,
+	return error_set(error, CODE_SYSTEM, "%s: systemd refuses the request: %s", manager->unit,
 	                 refusal->message);
 }
 
@@ -390,7 +392,7 @@ enum code service_query(struct service_manager *manager, struct service_view *vi
 		view->state = SERVICE_FROZEN;
 		view->is_paused = view->is_ordered = true;
 		(void)snprintf(view->text, sizeof view->text,
-		               "paused: a signal has stopped its main process");
+		               "paused: a signal has suspended the service's main process");
 	}
 	return CODE_OK;
 }
@@ -562,11 +564,12 @@ enum code service_outlast_daemon(struct service_manager *manager, bool is_trial,
 	 * to. */
 	else if (result < 0 && !(is_trial && manager->sender == NULL && result == -EINVAL))
 		why = refusal.message != NULL ? refusal.message : strerror(-result);
-	const enum code code =
-	    why == NULL ? CODE_OK
-			: error_set(error, result == -EACCES ? CODE_DENIED : CODE_SYSTEM,
-	                            "a shutdown of the host would stop %s out of order: %s",
-	                            manager->unit, why);
+	const enum code code = why == NULL
+	                           ? CODE_OK
+	                           : error_set(error, result == -EACCES ? CODE_DENIED : CODE_SYSTEM,
+	                                       "at a shutdown of the host, systemd would stop %s "
+	                                       "without waiting for failoverd: %s",
+	                                       manager->unit, why);
 	manager->api.error_free(&refusal);
 	return code;
 }

@@ -34,8 +34,10 @@ static enum code read_property(const char *unit, const char *property, char *out
 	if (is_read)
 		(void)snprintf(out, size, "%.*s", (int)strcspn(value + 1, "\n"), value + 1);
 	free(text);
-	return is_read ? CODE_OK
-	               : error_set(error, CODE_SYSTEM, "`systemctl show %s` gives no answer", unit);
+	return is_read
+	           ? CODE_OK
+	           : error_set(error, CODE_SYSTEM,
+	                       "cannot query systemd: `systemctl show %s` gives no answer", unit);
 }
 
 /* Whether systemd has generated the unit from an init script that starts at boot. systemctl
@@ -118,11 +120,12 @@ static void remedy_for_generated(const char *unit, char out[SERVICE_REMEDY_BYTES
 		               source);
 	else if (strcmp(source, "/etc/fstab") == 0)
 		(void)snprintf(out, SERVICE_REMEDY_BYTES,
-		               "add noauto to its options in /etc/fstab" RELOAD);
+		               "add noauto to the mount's options in /etc/fstab" RELOAD);
 	else
-		(void)snprintf(out, SERVICE_REMEDY_BYTES,
-		               "the unit is generated, so turn off its start in %s" RELOAD,
-		               source[0] != '\0' ? source : "the file that its generator reads");
+		(void)snprintf(
+		    out, SERVICE_REMEDY_BYTES,
+		    "the systemd unit is generated, so turn off its automatic start in %s" RELOAD,
+		    source[0] != '\0' ? source : "the file that the unit is generated from");
 }
 
 void unit_start_remedy(const char *unit, const char *wanted_by, char out[SERVICE_REMEDY_BYTES])
@@ -135,9 +138,10 @@ void unit_start_remedy(const char *unit, const char *wanted_by, char out[SERVICE
 	/* Debian generates the links for PostgreSQL clusters from each cluster's start.conf. */
 	if (sscanf(unit, "postgresql@%15[0-9]-%63[^.].service", version, cluster) == 2 &&
 	    strcmp(wanted_by, "postgresql.service") == 0)
-		(void)snprintf(out, SERVICE_REMEDY_BYTES,
-		               "write manual into /etc/postgresql/%s/%s/start.conf" RELOAD, version,
-		               cluster);
+		(void)snprintf(
+		    out, SERVICE_REMEDY_BYTES,
+		    "set the start mode to manual in /etc/postgresql/%s/%s/start.conf" RELOAD,
+		    version, cluster);
 	else if (is_generated && (wanted_by[0] == '\0' || has_generated_link(unit)))
 		remedy_for_generated(unit, out);
 	else if (is_generated && is_pod(wanted_by))
@@ -150,11 +154,10 @@ void unit_start_remedy(const char *unit, const char *wanted_by, char out[SERVICE
 		(void)snprintf(out, SERVICE_REMEDY_BYTES, "systemctl %s --now %s",
 		               strcmp(state.file, "disabled") == 0 ? "disable" : "mask", unit);
 	else
-		(void)snprintf(
-		    out, SERVICE_REMEDY_BYTES,
-		    "remove it from Wants= and Requires= of %.180s, or its link from that "
-		    "unit's .wants or .requires directory," RELOAD,
-		    wanted_by);
+		(void)snprintf(out, SERVICE_REMEDY_BYTES,
+		               "remove the unit from Wants= and Requires= of %.180s, or its link "
+		               "from that unit's .wants or .requires directory," RELOAD,
+		               wanted_by);
 }
 
 /* Returns CODE_UNSUPPORTED, with a remedy in the error, if another unit pulls this unit in. */
@@ -293,7 +296,9 @@ enum code services_restore(const struct service_saved *saved, struct error *erro
 	memcpy(&state, saved->opaque, sizeof state);
 	if (saved->name[sizeof saved->name - 1] != '\0' || state.file[STATE_BYTES - 1] != '\0' ||
 	    state.active[STATE_BYTES - 1] != '\0')
-		return error_set(error, CODE_DAMAGED, "the saved settings of a unit are damaged");
+		return error_set(error, CODE_DAMAGED,
+		                 "cannot restore a systemd unit to its earlier state: the saved "
+		                 "settings are damaged");
 	if (is_enabled(&state))
 		code = order("enable", saved->name, &state, error);
 	if (saved->runs && order("start", saved->name, NULL, error) != CODE_OK)

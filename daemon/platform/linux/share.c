@@ -137,7 +137,7 @@ enum code platform_rerun_as_service(int *exit_code, struct error *error)
 {
 	(void)exit_code;
 	return error_set(error, CODE_UNSUPPORTED,
-	                 "only Windows needs a temporary service to test a share");
+	                 "testing a share from a temporary service is supported only on Windows");
 }
 
 bool platform_serve_rerun(int (*run)(const void *context), const void *context)

@@ -367,8 +367,9 @@ enum code platform_udp_join(uv_udp_t *udp, const uv_udp_t *first, uint8_t dscp, 
 	socklen_t length = sizeof at;
 	if (uv_fileno((const uv_handle_t *)first, &beside) != 0 ||
 	    getsockname(beside, (struct sockaddr *)&at, &length) != 0)
-		return error_set(error, CODE_SYSTEM,
-		                 "cannot share a UDP port: its first socket is not open");
+		return error_set(
+		    error, CODE_SYSTEM,
+		    "cannot open another socket on the UDP port: the first socket is not open");
 	int fd = -1;
 	enum code code = make_socket(at.ss_family, RECEIVE_BYTES_OF_ONE, &fd, error);
 	if (code != CODE_OK)
@@ -379,8 +380,8 @@ enum code platform_udp_join(uv_udp_t *udp, const uv_udp_t *first, uint8_t dscp, 
 	if (!set_option(beside, SOL_SOCKET, SO_REUSEPORT, 1) ||
 	    !set_option(fd, SOL_SOCKET, SO_REUSEPORT, 1) ||
 	    bind(fd, (const struct sockaddr *)&at, length) != 0) {
-		code =
-		    error_set(error, CODE_SYSTEM, "cannot share a UDP port: %s", strerror(errno));
+		code = error_set(error, CODE_SYSTEM,
+		                 "cannot open another socket on the UDP port: %s", strerror(errno));
 		close(fd);
 		return code;
 	}
@@ -420,12 +421,14 @@ enum code platform_udp_filter(const uv_udp_t *udp, const struct datagram_match *
 {
 	if (count > DATAGRAM_MATCHES_MAX)
 		return error_set(error, CODE_TOO_LARGE,
-		                 "%zu match rules for a socket filter; at most %d are allowed",
+		                 "cannot attach a packet filter with %zu rules to the UDP socket: "
+		                 "at most %d are allowed",
 		                 count, DATAGRAM_MATCHES_MAX);
 	uv_os_fd_t fd;
 	struct filter filter;
 	if (uv_fileno((const uv_handle_t *)udp, &fd) != 0)
-		return error_set(error, CODE_SYSTEM, "a socket filter needs an open socket");
+		return error_set(error, CODE_SYSTEM,
+		                 "cannot attach a packet filter: the UDP socket is not open");
 	filter_begin(&filter);
 	filter_at_most(&filter, UDP_HEADER_BYTES + (uint32_t)longest);
 	for (size_t i = 0; i < count; i++)

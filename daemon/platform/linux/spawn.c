@@ -283,12 +283,12 @@ void launch_failure_text(const struct launch_failure *failure, const char *progr
                          size_t size)
 {
 	static const char *const doing[] = {
-	    [STAGE_SESSION] = "start a session for",
-	    [STAGE_INPUT] = "connect input and output of",
-	    [STAGE_PERMIT] = "find a configured command for this use of",
-	    [STAGE_USER] = "change the user for",
-	    [STAGE_RIGHTS] = "drop the capabilities of this daemon for",
-	    [STAGE_DIRECTORY] = "change to the directory of",
+	    [STAGE_SESSION] = "create a process session for",
+	    [STAGE_INPUT] = "set up standard input and output for",
+	    [STAGE_PERMIT] = "find a command in the configuration that permits running",
+	    [STAGE_USER] = "switch to the configured user to run",
+	    [STAGE_RIGHTS] = "drop the daemon's capabilities before running",
+	    [STAGE_DIRECTORY] = "change to the working directory for",
 	    [STAGE_PROGRAM] = "run",
 	};
 	unsigned stage = (unsigned)failure->stage;

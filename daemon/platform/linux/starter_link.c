@@ -28,7 +28,8 @@ enum { WAIT_MS = 100, WAITS_MAX = 20 };
 
 static void die(int signal)
 {
-	static const char line[] = "failoverd: the starter has died or hangs: killing the worker\n";
+	static const char line[] = "failoverd: the starter process, which launches programs, has "
+				   "died or hangs: killing the worker\n";
 	struct pollfd out = {.fd = STDERR_FILENO, .events = POLLOUT};
 	(void)signal;
 	if (poll(&out, 1, 0) == 1)

@@ -437,13 +437,13 @@ static const struct {
 	int reason;
 	const char *text;
 } advice[] = {
-    {EOPNOTSUPP, "the kernel has no module for this kind of interface"},
-    {EBUSY, "the interface is a port of a bridge or bond, or has macvlans of another mode"},
+    {EOPNOTSUPP, "the kernel has no module for this kind of interface (VLAN or macvlan)"},
+    {EBUSY, "the parent interface is a port of a bridge or bond, or has macvlans of another mode"},
     {EPERM, "the daemon needs CAP_NET_ADMIN"},
     {EROFS,
-     "the new interface has to ignore router advertisements, and /proc/sys/net/ipv6 is read-only"},
+     "cannot turn off router advertisements on the new interface: /proc/sys/net/ipv6 is read-only"},
     {EACCES,
-     "the new interface has to ignore router advertisements, and /proc/sys/net/ipv6 is read-only"},
+     "cannot turn off router advertisements on the new interface: /proc/sys/net/ipv6 is read-only"},
 };
 
 static enum code failure(const struct network_address *address, const char *kind, int reason,
@@ -552,8 +552,8 @@ enum code network_clear(struct network *network, const struct network_address *a
 	if (reason == 0)
 		return CODE_OK;
 	return error_set(error, reason == EPERM ? CODE_DENIED : CODE_SYSTEM,
-	                 "cannot remove an interface on top of %s: %s", address->interface,
-	                 strerror(reason));
+	                 "cannot remove a VLAN or macvlan interface on top of %s: %s",
+	                 address->interface, strerror(reason));
 }
 
 int netlink_silence(struct network *network, const struct network_address *address)
@@ -601,8 +601,9 @@ enum code network_can_make_subinterface(struct network *network,
 	if (!is_kind_known(network, UPPER_MACVLAN))
 		return failure(address, UPPER_MACVLAN, EOPNOTSUPP, error);
 	if (access(path, F_OK) == 0)
-		return error_set(error, CODE_UNSUPPORTED,
-		                 "interface %s is wireless, where a host has one MAC address",
-		                 address->interface);
+		return error_set(
+		    error, CODE_UNSUPPORTED,
+		    "interface %s is wireless, so it cannot carry a virtual MAC address",
+		    address->interface);
 	return CODE_OK;
 }

@@ -118,22 +118,22 @@ struct phrase {
 };
 
 static const struct phrase loads[] = {
-    {"not-found", "no such unit on this host"},
-    {"masked", "masked: run systemctl unmask"},
-    {"bad-setting", "its unit file has an error: see systemd-analyze verify"},
-    {"error", "its unit file cannot be read"},
-    {NULL, "cannot be loaded"},
+    {"not-found", "no such systemd unit on this host"},
+    {"masked", "the unit is masked: run systemctl unmask"},
+    {"bad-setting", "the unit file has an error: see systemd-analyze verify"},
+    {"error", "systemd cannot read the unit file"},
+    {NULL, "systemd cannot load the unit"},
 };
 
 static const struct phrase results[] = {
-    {"timeout", "it took longer than its unit allows"},
-    {"watchdog", "the service did not answer its watchdog"},
-    {"start-limit-hit", "the service was started too often"},
-    {"exec-condition", "its ExecCondition= forbids a start"},
-    {"protocol", "the service ended before it was ready"},
-    {"oom-kill", "it was killed for lack of memory"},
-    {"resources", "systemd lacked the resources to start it"},
-    {NULL, "a command of its unit failed"},
+    {"timeout", "the service exceeded a timeout of its systemd unit"},
+    {"watchdog", "the service did not answer its systemd watchdog in time"},
+    {"start-limit-hit", "the service was started too often (systemd's start limit)"},
+    {"exec-condition", "the unit's ExecCondition= prevented the start"},
+    {"protocol", "the service exited before it reported that it was ready"},
+    {"oom-kill", "the service was killed for lack of memory"},
+    {"resources", "systemd lacked the resources to start the service"},
+    {NULL, "a command of the systemd unit failed"},
 };
 
 static const char *phrase_of(const struct phrase *phrases, const char *word)
@@ -152,9 +152,9 @@ static const char *reason_of_status(int status)
 		const char *text;
 	} reasons[] = {
 	    {200, ": its working directory cannot be used"},
-	    {203, ": its program cannot be run"},
-	    {216, ": its group does not exist"},
-	    {217, ": its user does not exist"},
+	    {203, ": the program cannot be run"},
+	    {216, ": its Group= does not exist"},
+	    {217, ": its User= does not exist"},
 	    {226, ": its sandbox cannot be set up"},
 	};
 	for (size_t i = 0; i < sizeof reasons / sizeof *reasons; i++)
@@ -171,12 +171,12 @@ static void write_reason(const struct unit_facts *facts, char *text, size_t size
 	                     strcmp(facts->result, "signal") == 0 ||
 	                     strcmp(facts->result, "core-dump") == 0;
 	if (!is_failure && facts->condition_checked != 0 && !facts->condition_result)
-		(void)snprintf(text, size, "a condition of its unit is not met");
+		(void)snprintf(text, size, "a start condition of the systemd unit is not met");
 	else if (by_main && facts->main_code == CLD_EXITED && facts->main_status != 0)
-		(void)snprintf(text, size, "its main process exited with status %d%s",
+		(void)snprintf(text, size, "the service exited with status %d%s",
 		               (int)facts->main_status, reason_of_status(facts->main_status));
 	else if (by_main && (facts->main_code == CLD_KILLED || facts->main_code == CLD_DUMPED))
-		(void)snprintf(text, size, "its main process was killed by signal %d (%s)",
+		(void)snprintf(text, size, "the service was killed by signal %d (%s)",
 		               (int)facts->main_status, strsignal(facts->main_status));
 	else if (is_failure)
 		(void)snprintf(text, size, "%s", phrase_of(results, facts->result));
@@ -248,12 +248,13 @@ static const char *stop_failure_of(const struct unit_facts *facts)
 		return NULL;
 	if (was_active && (facts->remains || facts->stop.count == 0) &&
 	    (facts->stop_post.any_failed || facts->stop_post.any_killed))
-		return "its ExecStopPost= failed";
+		return "the unit's ExecStopPost= failed";
 	if (is_stop_repeated(facts))
 		return NULL;
 	if (facts->stop.any_killed || facts->stop.any_failed)
-		return facts->stop.any_killed ? "its ExecStop= was killed" : "its ExecStop= failed";
-	return is_stop_skipped(facts) ? "systemd skipped its ExecStop=" : NULL;
+		return facts->stop.any_killed ? "the unit's ExecStop= was killed"
+		                              : "the unit's ExecStop= failed";
+	return is_stop_skipped(facts) ? "systemd skipped the unit's ExecStop=" : NULL;
 }
 
 static struct span span_of(uint64_t us, struct span infinity)
@@ -291,7 +292,7 @@ void unit_view(const struct unit_facts *facts, struct service_view *view)
 	}
 	if (view->state == SERVICE_UP && unit_is_frozen(facts)) {
 		view->state = SERVICE_FROZEN;
-		(void)snprintf(view->text, sizeof view->text, "its unit is frozen");
+		(void)snprintf(view->text, sizeof view->text, "the systemd unit is frozen");
 		return;
 	}
 	reason[0] = '\0';

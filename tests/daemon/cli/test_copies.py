@@ -132,10 +132,12 @@ def test_a_seed_says_what_it_does_and_every_member_shows_the_copies(pair):
     assert pair.calls(beta, "create") == []
 
     assert (
-        "web: alpha -> beta\n  no acknowledged write is lost; new writes go to one copy only\n"
-        in pair.must(w1, "what-if", "alpha")
+        "web: alpha -> beta\n  no acknowledged write is lost; "
+        "new writes go to one copy only, without redundancy\n" in pair.must(w1, "what-if", "alpha")
     )
-    assert "  writes stall until the loss is noticed; new" in pair.must(w1, "what-if", "beta")
+    assert "  writes stall until the primary notices that the replica is gone; new" in pair.must(
+        w1, "what-if", "beta"
+    )
     assert re.search(r"^beta .* web: loses a copy$", pair.must(w1, "what-if"), re.M)
     assert pair.must(beta, "what-if", "w1").endswith("web: stays on alpha\n")
 
@@ -173,7 +175,7 @@ def test_a_seed_that_fails_gives_the_reason_of_the_driver(pair):
     pair.says(beta, "s/state=.*/state=broken\\ndetail=set a password/")
     until(lambda: pair.copy(beta)["detail"], "the detail arrives")
     assert "set a password" in refusal(w1, "seed", "web", "beta") and pair.calls(beta) == []
-    assert "web: the copy on beta is broken: set a password" in w1.status()["problems"]
+    assert "web: the replicated data on beta is broken: set a password" in w1.status()["problems"]
     beta.end()
     pair.shows(w1, "beta +node +silent", "status")
     assert "beta is unreachable; nothing was changed" in refusal(w1, "seed", "web", "beta")
@@ -278,7 +280,7 @@ def test_a_file_without_the_only_current_copy_is_refused_and_then_named_as_the_c
     for member in alpha, beta, w1:
         pair.shows(
             member,
-            "web has its newest data on alpha, which must be among its nodes "
+            "web has its newest data on alpha, which must be added to the role's `nodes` "
             r"again; beta(?s:.*)\nweb +beta stale[^;\n]*\n",
             "status",
         )
@@ -298,7 +300,11 @@ def test_a_role_is_stopped_before_it_is_renamed(pair):
     plan = pair.reload(options=["--force"])
     assert re.findall(r"role web: node (\w+) has its newest data", plan) == ["alpha"]
     pair.must(alpha, "start", "shop")
-    pair.shows(w1, "shop has no in-sync set, but data on alpha and beta", "status")
+    pair.shows(
+        w1,
+        "shop has no record of which copies are in sync, but there is data on alpha and beta",
+        "status",
+    )
 
 
 def test_a_role_is_stopped_before_its_data_gets_another_place(pair):
@@ -368,7 +374,8 @@ def test_a_backup_becomes_the_data_of_the_role(pair):
         node.start()
     pair.shows(
         w1,
-        "web has no current copy: alpha is stale: it has other data; beta is stale.*: it is empty",
+        "web has no current copy of its replicated data: "
+        "alpha is stale: it has other data; beta is stale.*: it is empty",
         "status",
     )
     assert "ALL DATA IS LOST" in pair.must(
@@ -403,7 +410,7 @@ def test_a_move_waits_while_its_target_catches_up(pair):
     pair.lag_behind()
     behind = r"catching up, \d+\.\ds and 50 kB behind"
     status = pair.shows(
-        w1, f"web: the copy on beta is {behind}(?s:.*)none: beta catching-up", "status"
+        w1, f"web: the replicated data on beta is {behind}(?s:.*)none: beta catching-up", "status"
     )
     assert status.returncode == DEGRADED
     assert re.search(f"web: down: beta is {behind}", w1.ask("what-if", "alpha").stdout)
@@ -455,13 +462,13 @@ def test_a_move_to_a_broken_copy_is_refused_with_its_reason(pair):
 def test_writes_that_wait_for_min_copies_are_an_outage(pair):
     _, beta, w1 = pair.write("min_copies = 2\n").start().seed().cluster.members
     forecast = w1.ask("what-if", "beta")
-    assert forecast.returncode == UNHEALTHY and "writes wait for 2 copies" in forecast.stdout
+    assert forecast.returncode == UNHEALTHY and "writes wait until 2 copies" in forecast.stdout
     assert "web: no writes" in w1.ask("what-if").stdout
     with pair.begin("roll", "--dry-run", "--", "/bin/true") as roll:
-        assert "web: stops: writes wait for 2 copies" in roll.communicate(timeout=PATIENCE)[0]
+        assert "web: stops: writes wait until 2 copies" in roll.communicate(timeout=PATIENCE)[0]
         assert roll.returncode == REFUSED
     pair.cut_power(beta)
-    status = pair.shows(w1, r"web accepts no writes until 2 copies get them", "status")
+    status = pair.shows(w1, r"web accepts no writes until 2 copies of its data can", "status")
     assert status.returncode == UNHEALTHY and pair.role()["replication"]["writes_wait"]
 
 

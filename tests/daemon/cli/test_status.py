@@ -85,7 +85,7 @@ def test_a_role_without_a_standby_is_degraded(cluster):
     until(lambda: cluster.alpha.ask("status").returncode == DEGRADED, "alpha says so")
     assert cluster.alpha.status()["risks"] == [
         "beta is paused",
-        "web has no standby: no other node can acquire it",
+        "web has no standby: no other node can acquire the role",
     ]
     (role,) = [
         line for line in cluster.alpha.ask("status").stdout.splitlines() if line.startswith("web ")
@@ -129,7 +129,7 @@ def test_a_member_without_quorum_says_that_it_cannot_know_the_owner(cluster):
     result = alpha.ask("status")
     assert result.returncode == UNHEALTHY
     status = alpha.status()
-    assert "web: owner unknown: no quorum here" in status["problems"]
+    assert "web: owner unknown, as this member has no quorum" in status["problems"]
     assert not status["degraded"]
     assert status["roles"][0]["owner"] is None and status["roles"][0]["owner_unknown"]
     assert re.search(r"^web +unknown +unknown +\d+ +unknown$", result.stdout, re.M)
@@ -189,7 +189,7 @@ def test_an_added_voter_that_does_not_count_yet_is_no_safety(cluster):
     assert status["risks"][0].startswith("w1 was never heard")
     assert status["risks"][1:] == [
         "losing one voter loses quorum: all 2 are needed until the "
-        "voters of the configuration count"
+        "change to the configured voters is complete"
     ]
     assert (
         "the voters differ from the configuration: w1 gets its vote when it is ready and reachable"
@@ -281,7 +281,10 @@ def test_status_says_that_a_role_is_down_because_it_follows_a_stopped_one(cluste
     until(
         lambda: (
             cluster.beta.status()["problems"]
-            == [f"{name} is down: it follows web, which is stopped" for name in ("api", "jobs")]
+            == [
+                f"{name} is down: it must run with role web, which is stopped"
+                for name in ("api", "jobs")
+            ]
         ),
         "beta says so",
     )

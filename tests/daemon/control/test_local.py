@@ -98,7 +98,7 @@ def test_a_member_alone_is_not_healthy_and_says_why(cluster):
     status = alpha.status()
     assert not status["healthy"]
     assert "no quorum: 0 of 3 voters reachable, 2 needed" in status["problems"]
-    assert "web: owner unknown: no quorum here" in status["problems"]
+    assert "web: owner unknown, as this member has no quorum" in status["problems"]
     assert (
         "beta was never heard: is its daemon running, and the UDP port open between the two?"
         == status["problems"][0]

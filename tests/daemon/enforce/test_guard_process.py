@@ -279,8 +279,7 @@ def test_a_memory_that_was_removed_is_noticed_by_the_next_worker(alpha):
     (alpha.path / "run" / "memory").unlink()
     os.kill(alpha.first, signal.SIGKILL)
     until(
-        lambda: "the guard uses a different run directory; was it removed?" in alpha.log,
-        "the worker says so",
+        lambda: "guard process no longer share the run directory" in alpha.log, "the worker says so"
     )
     # That of a worker which refuses at this very moment, or of the guard between two of them.
     assert alpha.end() in (REFUSED, DONE)
@@ -507,7 +506,7 @@ def test_a_process_of_another_namespace_is_not_taken_for_the_guard(alpha):
         return done.stdout + done.stderr
 
     found = beside_a_stranger("check", "config", "key", "run-dir", "state-dir")
-    assert "is locked in another PID namespace" in found
+    assert "is locked by a process in another PID namespace" in found
     assert re.search(r"^unknown +real-time: the daemon's process is not visible", found, re.M)
     (alpha.path / "run" / "control.sock").unlink()
     assert "or is still starting its worker" in beside_a_stranger("status", "run-dir")
@@ -535,7 +534,7 @@ def test_a_command_of_another_namespace_is_not_given_a_number(alpha):
             check=False,
         )
     assert (
-        f"changing the configuration: {lock.name} is locked in another PID namespace"
+        f"changing the configuration: {lock.name} is locked by a process in another PID namespace"
         in done.stdout + done.stderr
     )
 

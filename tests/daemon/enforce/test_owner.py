@@ -223,7 +223,7 @@ def test_a_resource_that_runs_as_the_daemon_is_warned_about(alpha):
 
 def test_check_typed_by_root_asks_as_the_user_of_the_unit(alpha):
     result = check_beside_a_unit(alpha)
-    expected = "warning  user: the rest is checked as user failoverd, outside the sandbox"
+    expected = "warning  user: the remaining checks run as user failoverd, outside the sandbox"
     assert expected in result.stdout, result.stderr
     assert result.returncode == DONE, result.stdout
     os.chown(alpha.path / "state", 0, 0)
@@ -368,7 +368,7 @@ def test_root_neither_writes_nor_bundles_through_a_link(alpha, victim, majority,
 def test_root_refuses_a_link_in_place_of_a_file_it_needs(alpha, victim, command, name, plant):
     PLANTS[plant](victim, alpha.path / name)
     result = as_root(alpha, *command.split())
-    reason = "not a regular file" if plant == "fifo" else "refusing to follow a link"
+    reason = "not a regular file" if plant == "fifo" else "refusing to follow a symbolic link"
     assert result.returncode != DONE and f"{name}: {reason}" in result.stderr
 
 

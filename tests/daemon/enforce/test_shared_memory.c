@@ -309,7 +309,7 @@ START_TEST(a_link_in_its_place_is_refused_and_not_followed)
 	char target[BENCH_PATH_BYTES + 8];
 	snprintf(target, sizeof target, "%s/other", bench.directory);
 	ck_assert_int_eq(symlink(target, bench.path), 0);
-	expect_refusal(&bench, "refusing to follow a link");
+	expect_refusal(&bench, "refusing to follow a symbolic link");
 	ck_assert_int_ne(access(target, F_OK), 0);
 	unlink(bench.path);
 	ck_assert_int_eq(mkfifo(bench.path, 0600), 0);

@@ -261,8 +261,8 @@ START_TEST(secret_file_must_hold_one_line)
 		const char *text, *says;
 	} cases[] = {{"", "contains no secret"},
 	             {"\n", "contains no secret"},
-	             {"one\ntwo\n", "expected one line of printable characters"},
-	             {"bell\a", "expected one line of printable characters"}};
+	             {"one\ntwo\n", "must be one line of printable characters"},
+	             {"bell\a", "must be one line of printable characters"}};
 	struct fence_fixture *lab = fence_fixture_open();
 	struct config_fence *fence = fence_fixture_fake(lab, BETA, "well", PLENTY_MS);
 	fence_fixture_option(fence, "password_file",
@@ -287,7 +287,7 @@ START_TEST(secret_that_is_too_long_or_missing_is_reported)
 	text[256] = '\0';
 	fence_fixture_file(lab, "secret", text, 0600);
 	run(lab, BETA);
-	expect(lab, false, "a secret has at most 254 characters");
+	expect(lab, false, "too long: at most 254 characters");
 	remove(fence_fixture_file(lab, "secret", text, 0600));
 	run(lab, BETA);
 	expect(lab, false, "No such file or directory");

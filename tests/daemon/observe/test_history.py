@@ -185,7 +185,7 @@ def test_a_role_is_unknown_if_neither_journal_nor_daemon_has_it(cluster, tmp_pat
 def test_a_member_that_was_shut_down_is_not_blamed_on_the_network(cluster):
     cluster.start().owned("alpha").all_ready()
     cluster.beta.end()
-    reason = "cannot get the journal from beta: the member was shut down"
+    reason = "cannot get the journal from beta: the daemon on that member was shut down"
     until(lambda: reason in cluster.alpha.ask("history", "--all").stderr, "the reason is given")
 
 

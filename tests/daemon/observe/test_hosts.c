@@ -89,7 +89,8 @@ START_TEST(a_member_with_an_older_version_is_named_with_the_latest)
 	hear(scene, 1, "900.1", 0);
 	hear(scene, 2, "900.10", 0);
 	ck_assert(hosts_version_sentence(&scene->hosts, 1, now, sentence));
-	ck_assert_str_eq(sentence, "beta still runs failoverd 900.1, and w1 900.10: upgrade beta");
+	ck_assert_str_eq(sentence,
+	                 "beta still runs failoverd 900.1, while w1 runs 900.10: upgrade beta");
 	ck_assert(hosts_version_sentence(&scene->hosts, 0, now, sentence));
 	ck_assert(!hosts_version_sentence(&scene->hosts, 2, now, sentence));
 	/* What a member said long ago is no news. */

@@ -83,7 +83,7 @@ def test_nothing_is_lost_while_the_command_fails_and_the_daemon_restarts(told):
         return [risk for risk in told.beta.status()["risks"] if risk.startswith("notifications")]
 
     assert until(risks, "the status says that the command fails") == [
-        "notifications: 2 waiting, because the command exited with status 3: no mail today"
+        "notifications: 2 waiting, because the notify command exited with status 3: no mail today"
     ]
     kept = told.beta.path / "state" / "notices"
     until(lambda: "FAILOVERD_EVENT=up" in kept.read_text(), "both are on disk")

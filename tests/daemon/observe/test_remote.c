@@ -306,8 +306,9 @@ START_TEST(a_silent_member_is_given_up)
 {
 	loss_percent = 100;
 	ask(QUERY_STATUS, 300);
-	ck_assert_str_eq(ends[0].why,
-	                 "no answer in time: is it busy, or the path's MTU below 1280?");
+	ck_assert_str_eq(
+	    ends[0].why,
+	    "the member did not answer in time: is it busy, or the path's MTU below 1280?");
 }
 END_TEST
 
@@ -337,8 +338,9 @@ START_TEST(another_key_is_not_understood)
 	remote_close(&ends[0].remote);
 	open_end(0, 2);
 	ask(QUERY_STATUS, 2000);
-	ck_assert_str_eq(ends[0].why,
-	                 "no answer in time: is it busy, or the path's MTU below 1280?");
+	ck_assert_str_eq(
+	    ends[0].why,
+	    "the member did not answer in time: is it busy, or the path's MTU below 1280?");
 	ck_assert_uint_gt(ends[1].admission.peers[0].refused[REFUSAL_BAD_TAG], 0);
 	ck_assert_uint_eq(ends[1].made, 0);
 }
@@ -404,7 +406,7 @@ END_TEST
 START_TEST(a_member_that_was_expected_in_vain_is_called_silent)
 {
 	expect_until_it_speaks(false);
-	ck_assert_ptr_nonnull(strstr(ends[0].why, "it is unreachable"));
+	ck_assert_ptr_nonnull(strstr(ends[0].why, "the member is unreachable"));
 }
 END_TEST
 

@@ -44,9 +44,10 @@ START_TEST(voters_that_have_all_lost_their_state_are_told_to_force)
 	cluster_boot(c, B, &disks[B], NULL);
 	cluster_boot(c, C, NULL, NULL);
 	cluster_run(c, span_ms(20000));
-	cJSON *generation = expect_sentence(&c->members[A], c->now,
-	                                    "every voter has lost its state: run `failoverd "
-	                                    "force-quorum` on the node that knows most");
+	cJSON *generation =
+	    expect_sentence(&c->members[A], c->now,
+	                    "every voter has lost its state: run `failoverd "
+	                    "force-quorum` on the node with the most recent information");
 	ck_assert_pstr_eq(cJSON_GetStringValue(cJSON_GetObjectItem(generation, "hindrance")),
 	                  "forgotten");
 	ck_assert(cJSON_IsFalse(cJSON_GetObjectItem(generation, "contested")));
@@ -68,7 +69,8 @@ START_TEST(a_voter_that_contests_a_force_says_what_to_do)
 	puppets_beat(p, 2 * A_PROMISE);
 	cJSON *generation =
 	    expect_sentence(&p->member, p->now,
-	                    "the forced voters do not count yet: waiting for gamma; if the wait "
+	                    "the voters set by `failoverd force-quorum` do not count yet: "
+	                    "waiting for gamma; if the wait "
 	                    "does not end, see `failoverd help force-quorum`");
 	ck_assert(cJSON_IsTrue(cJSON_GetObjectItem(generation, "contested")));
 	cJSON_Delete(generation);

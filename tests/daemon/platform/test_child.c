@@ -185,8 +185,9 @@ START_TEST(a_child_that_cannot_begin_says_why)
 	act = make("/bin/true", "/no/such/directory", NULL);
 	platform_child_go(act->child);
 	until(act, &act->has_ended);
-	ck_assert_str_eq(act->problem,
-	                 "cannot change to the directory of /bin/true: No such file or directory");
+	ck_assert_str_eq(
+	    act->problem,
+	    "cannot change to the working directory for /bin/true: No such file or directory");
 	finish(act);
 }
 END_TEST

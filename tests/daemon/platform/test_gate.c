@@ -358,8 +358,9 @@ START_TEST(refusals_say_why)
 	}
 	address.address.bytes[2] = 1;
 	ck_assert_int_eq(gate_guard(gate, &address, 0, &error), CODE_TOO_LARGE);
-	ck_assert_str_eq(error.text, "the packet gate cannot guard 10.9.1.255: the packet gate "
-	                             "supports at most 256 addresses");
+	ck_assert_str_eq(error.text,
+	                 "the packet gate cannot guard address 10.9.1.255: the packet gate "
+	                 "supports at most 256 addresses");
 	gate_fixture_end(&lab, gate);
 }
 END_TEST

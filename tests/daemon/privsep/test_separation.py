@@ -21,7 +21,7 @@ NOBODY = pwd.getpwnam("nobody")
 ACCOUNT = ["setpriv", f"--reuid={NOBODY.pw_uid}", f"--regid={NOBODY.pw_gid}", "--clear-groups"]
 RIGHTS = "+setuid,+setgid,+kill,+chown"
 DAEMON = [*ACCOUNT, f"--inh-caps={RIGHTS}", f"--ambient-caps={RIGHTS}", BINARY]
-REFUSAL = "cannot find a configured command for this use of"
+REFUSAL = "cannot find a command in the configuration that permits running"
 
 pytestmark = pytest.mark.skipif(
     os.geteuid() != 0
@@ -247,7 +247,7 @@ def test_a_starter_that_hangs_is_replaced(alpha):
     os.kill(starter, signal.SIGSTOP)
     os.kill(service, signal.SIGKILL)
     until(lambda: not runs(starter), "it is killed")
-    assert "the starter has died or hangs" in alpha.log
+    assert "launches programs, has died or hangs" in alpha.log
     alpha.ready()
 
 

@@ -303,12 +303,12 @@ START_TEST(an_interface_that_answers_for_no_role_says_by_which_setting)
 	ck_assert_int_eq(network_answers(network, &address, why), CODE_OK);
 	address.prefix = 32;
 	ck_assert_int_eq(network_answers(network, &address, why), CODE_UNSUPPORTED);
-	ck_assert_str_eq(why, "net.ipv4.conf.left0.arp_ignore is 2; expected 0 or 1");
+	ck_assert_str_eq(why, "net.ipv4.conf.left0.arp_ignore is 2; set this sysctl to 0 or 1");
 	ck_assert_int_eq(network_answers(network, &six, why), CODE_OK);
 	set_ignored("left0", 0);
 	set_ignored("all", 8);
 	ck_assert_int_eq(network_answers(network, &address, why), CODE_UNSUPPORTED);
-	ck_assert_str_eq(why, "net.ipv4.conf.all.arp_ignore is 8; expected 0 or 1");
+	ck_assert_str_eq(why, "net.ipv4.conf.all.arp_ignore is 8; set this sysctl to 0 or 1");
 	set_ignored("all", 0);
 	network_close(network);
 }

@@ -192,7 +192,7 @@ static bool has_vlans(struct network *network, const char *test)
 		return true;
 	ck_assert_str_eq(error.text,
 	                 "cannot create a vlan interface on top of left0: the kernel has no "
-	                 "module for this kind of interface");
+	                 "module for this kind of interface (VLAN or macvlan)");
 	printf("%s: skipped: this kernel has no VLANs\n", test);
 	network_close(network);
 	return false;
@@ -271,7 +271,8 @@ START_TEST(what_cannot_be_made_is_reported)
 	net_fixture_ip("link set left0 master br0");
 	ck_assert_int_ne(network_add(network, &address, NETWORK_FOR_EVER, &error), CODE_OK);
 	ck_assert_str_eq(error.text,
-	                 "cannot create a macvlan interface on top of left0: the interface is "
+	                 "cannot create a macvlan interface on top of left0: the parent "
+	                 "interface is "
 	                 "a port of a bridge or bond, or has macvlans of another mode");
 	ck_assert(!address_is_present(network, &address));
 	network_close(network);
@@ -288,7 +289,7 @@ START_TEST(a_setting_that_drops_its_packets_is_named)
 	ck_assert_int_eq(network_answers(network, &address, why), CODE_OK);
 	net_fixture_write("/proc/sys/net/ipv4/conf/all/rp_filter", "1");
 	ck_assert_int_eq(network_answers(network, &address, why), CODE_UNSUPPORTED);
-	ck_assert_str_eq(why, "net.ipv4.conf.all.rp_filter is 1; expected 0 or 2");
+	ck_assert_str_eq(why, "net.ipv4.conf.all.rp_filter is 1; set this sysctl to 0 or 2");
 	network_close(network);
 }
 END_TEST

@@ -656,8 +656,8 @@ def test_the_status_shows_what_the_driver_says_of_a_copy_in_sync(pair):
     until(
         lambda: (
             {
-                "web: the copy on alpha is primary: alpha has a typo",
-                "web: the copy on beta is in sync: beta has a typo",
+                "web: the replicated data on alpha is primary: alpha has a typo",
+                "web: the replicated data on beta is in sync: beta has a typo",
             }
             <= set(pair.w1.status()["warnings"])
         ),

@@ -118,7 +118,8 @@ def test_a_restart_that_fails_says_why_and_maintenance_keeps_the_role(cluster):
         assert result.returncode == REFUSED and "no start today" in result.stderr, result
         until(
             lambda: any(
-                "although app has failed" in line for line in cluster.w1.status()["problems"]
+                "although resource app has failed" in line
+                for line in cluster.w1.status()["problems"]
             ),
             "it is a problem",
         )

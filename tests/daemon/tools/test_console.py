@@ -243,7 +243,7 @@ def test_another_user_neither_learns_the_token_nor_blocks_the_console(alpha, des
 @needs_root
 def test_root_gets_no_browser(alpha, desktop):
     with Console(alpha, "--open", wrapper=desktop[0]) as console:
-        assert "should not run as root; open the address yourself" in console.log
+        assert "refusing to start a browser as root; open the address yourself" in console.log
 
 
 @needs_root

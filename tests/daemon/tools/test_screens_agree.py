@@ -105,7 +105,12 @@ def test_a_failed_optional_resource_degrades_every_member_and_shows_its_retry(cl
     until(lambda: (cluster.path / "job").exists(), "the job runs")
     (cluster.path / "job.broken").touch()
     (cluster.path / "job").unlink()
-    all_exit(cluster, DEGRADED, r"job: the role runs without it: start .*, restart in \d+ min")
+    all_exit(
+        cluster,
+        DEGRADED,
+        r"job: this optional resource is not up, and the role runs without it: "
+        r"start .*, restart in \d+ min",
+    )
     all_measure(webs, series, "0")
     assert cluster.alpha.ask("am-i", "web").returncode == DONE
     (cluster.path / "job.broken").unlink()
@@ -122,7 +127,9 @@ def test_a_name_that_still_leads_to_the_old_owner_degrades_every_member(cluster,
     server.end()
     assert cluster.w1.ask("move", "web", "beta", "--wait").returncode == DONE
     all_exit(
-        cluster, DEGRADED, r"name: \S+ may not resolve to beta: name server .*, restart in \d s"
+        cluster,
+        DEGRADED,
+        r"name: DNS name \S+ may not resolve to beta: name server .*, restart in \d s",
     )
     all_measure(webs, 'failoverd_role_resource_up{role="web",resource="name"}', "0")
     server.start()
