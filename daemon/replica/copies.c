@@ -38,9 +38,10 @@ static enum code find_or_add(struct copies *copies, const char *name, struct cop
 	if ((*found = copies_lookup(copies, name)) != NULL)
 		return CODE_OK;
 	if (copies->count == COPIES_HERE_MAX)
-		return error_set(error, CODE_TOO_LARGE,
-		                 "%s has run records of more than %d replicated resources",
-		                 copies->context.run_dir, COPIES_HERE_MAX);
+		return error_set(
+		    error, CODE_TOO_LARGE,
+		    "too many replicated resources: run directory %s has records of more than %d",
+		    copies->context.run_dir, COPIES_HERE_MAX);
 	struct copy *copy = calloc(1, sizeof *copy);
 	if (copy == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");

@@ -92,20 +92,23 @@ static void announce(const struct copy *copy)
 	if (copy->verb == VERB_DEMOTE && copy->goal != GOAL_DEMOTE) {
 		journal(copy, CHANGE_DEMOTING,
 		        status->state == COPY_PRIMARY
-		            ? "its copy is a primary without the lease: demoting it"
-		            : "its copy gives no status, and may be a primary: demoting it");
+		            ? "this node's copy of the data is a primary without the role's lease: "
+		              "demoting it"
+		            : "this node's copy of the data gives no status, and may be a primary: "
+		              "demoting it");
 	} else if (copy->verb == VERB_REBUILD) {
-		(void)snprintf(text, sizeof text, "its copy %s: rebuilding it from %s",
+		(void)snprintf(text, sizeof text,
+		               "this node's copy of the data %s: rebuilding it from %s",
 		               copy->order.is_requested           ? "is replaced on request"
 		               : status->state == COPY_EMPTY      ? "is empty"
-		               : status->data != copy->order.data ? "has other data"
+		               : status->data != copy->order.data ? "does not match the role's data"
 		                                                  : "has diverged",
 		               setup->members[copy->order.primary].name);
 		journal(copy, CHANGE_REBUILDING, text);
 	} else if (copy->order.is_requested) {
 		log_write(copy->settings->log, LEVEL_INFO,
-		          "resource %s: %s of this node's copy, on request", copy->name,
-		          verb_word(copy->verb));
+		          "resource %s: running %s on this node's copy of the data, on request",
+		          copy->name, verb_word(copy->verb));
 	} else if (copy->verb != VERB_STATUS) {
 		log_write(copy->settings->log, LEVEL_DEBUG, "resource %s: %s", copy->name,
 		          verb_word(copy->verb));
@@ -243,10 +246,10 @@ static void note_attempt(struct copy *copy, enum copy_verb verb, const struct co
 static void kill_server(const struct copy *copy)
 {
 	if (driver_kill_server(copy->driver))
-		log_write(
-		    copy->settings->log, LEVEL_WARNING,
-		    "resource %s: this node's copy may still be a primary: killing its server",
-		    copy->name);
+		log_write(copy->settings->log, LEVEL_WARNING,
+		          "resource %s: this node's copy of the data may still be a primary: "
+		          "killing its server",
+		          copy->name);
 }
 
 static void run(struct copy *copy, enum copy_verb verb, const struct copy_order *order)
@@ -414,8 +417,9 @@ static bool has_no_effect(const struct copy *copy, enum copy_verb verb, bool has
 
 static void describe(const struct copy *copy, char text[SENTENCE_BYTES])
 {
-	(void)snprintf(text, SENTENCE_BYTES, "its copy is %s%s%s", copy_word(copy->status.state),
-	               copy->detail[0] != '\0' ? ": " : "", copy->detail);
+	(void)snprintf(text, SENTENCE_BYTES, "the copy of the data is %s%s%s",
+	               copy_word(copy->status.state), copy->detail[0] != '\0' ? ": " : "",
+	               copy->detail);
 }
 
 static void keep_trouble(struct copy *copy)
@@ -441,10 +445,11 @@ static void judge(struct copy *copy, enum copy_verb verb)
 	copy->trouble[0] = '\0';
 	copy->throttles[verb] = (struct log_throttle){0};
 	if (verb == VERB_REBUILD)
-		journal(copy, CHANGE_REBUILT, "its copy is rebuilt");
+		journal(copy, CHANGE_REBUILT, "this node's copy of the data has been rebuilt");
 	if (verb != VERB_STOP)
 		return;
-	log_write(copy->settings->log, LEVEL_INFO, "resource %s: its copy is stopped", copy->name);
+	log_write(copy->settings->log, LEVEL_INFO,
+	          "resource %s: this node's copy of the data is stopped", copy->name);
 	driver_forget(copy->driver);
 	copy->is_recorded = false;
 }
@@ -461,7 +466,7 @@ static void tell_client(struct copy *copy, enum copy_verb verb)
 	if (copy->goal == GOAL_PRIMARY && copy->status.state == COPY_PRIMARY && data != 0 &&
 	    copy->status.data != data) {
 		copy->client->heard(copy->client->resource, verb, COPY_BROKEN,
-		                    "its copy has other data than the role, or none");
+		                    "the primary holds data that is not the role's, or no data");
 		return;
 	}
 	copy->client->heard(copy->client->resource, verb, copy->status.state,
@@ -498,9 +503,11 @@ static void report_readiness(const struct copy *copy, bool is_unready)
 {
 	const struct copies_hooks *hooks = &copy->settings->hooks;
 	char why[MESSAGE_BYTES];
-	(void)snprintf(why, sizeof why, "%s: %s", copy->name,
-	               copy->detail[0] != '\0' ? copy->detail
-	                                       : "its driver says that it is not ready");
+	(void)snprintf(
+	    why, sizeof why, "%s: %s", copy->name,
+	    copy->detail[0] != '\0'
+		? copy->detail
+		: "the replication driver reports that the copy of the data is not ready");
 	if (!copy->is_outgoing)
 		hooks->fitness(hooks->context, copy->role, FIT_DRIVER, is_unready ? why : NULL);
 }

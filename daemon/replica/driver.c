@@ -182,7 +182,7 @@ static void take_result(struct driver *driver, struct task_end end, const char *
 	const bool is_hidden = end.exited && end.last_line[0] != '\0' && result->reason[0] == '\0';
 	result->reason[0] = '\0';
 	text_append(result->reason, DETAIL_BYTES, "%s%s", problem,
-	            is_hidden ? "; see the log there" : "");
+	            is_hidden ? "; see the log on that node" : "");
 	plain_make(result->reason);
 }
 

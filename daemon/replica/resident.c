@@ -61,7 +61,7 @@ static void replace(struct resident *resident, const char *why)
 	const bool is_repeated = resident->pause.ns != 0 &&
 	                         instant_before(now, instant_plus(resident->restart_at, most));
 	log_write(resident->resource->context->log, is_repeated ? LEVEL_DEBUG : LEVEL_WARNING,
-	          "resource %s: the resident driver %s: replacing it",
+	          "resource %s: the resident replication driver %s: starting a new one",
 	          resident->resource->config->name, why);
 	resident->pause =
 	    is_repeated ? backoff(resident->pause, most, 1) : span_ms(RESTART_FIRST_MS);
@@ -148,7 +148,7 @@ bool resident_request(struct resident *resident, const char *verb,
 	text_append(request, sizeof request, "%s\n", verb);
 	assert(strlen(request) + 1 < sizeof request);
 	if (!task_write(resident->task, request)) {
-		replace(resident, "does not read its input");
+		replace(resident, "does not read its requests");
 		return false;
 	}
 	resident->limit = limit;

@@ -77,14 +77,14 @@ static struct secret_settings describe_role(const struct config *config, uint8_t
 static enum code open_file(struct copy_secret *secret, const struct copies_settings *settings,
                            const char *resource, struct error *error)
 {
-	const struct writer_settings file = {
-	    .loop = settings->loop,
-	    .log = settings->log,
-	    .topic = "replication secret",
-	    .consequence =
-		"replication continues, but the secret may change when the daemon restarts",
-	    .context = secret,
-	    .encode = encode};
+	const struct writer_settings file = {.loop = settings->loop,
+	                                     .log = settings->log,
+	                                     .topic = "replication secret",
+	                                     .consequence =
+	                                         "replication continues, but the replication "
+	                                         "secret may change when the daemon restarts",
+	                                     .context = secret,
+	                                     .encode = encode};
 	char name[sizeof "secret." + NAME_BYTES];
 	(void)snprintf(name, sizeof name, "secret.%s", resource);
 	*secret = (struct copy_secret){.settings = settings};

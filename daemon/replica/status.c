@@ -163,9 +163,9 @@ static const struct key {
     {"id", read_id, "eight hexadecimal digits"},
     {"mode", read_mode, "sync or async"},
     {"ready", read_ready, "yes or no"},
-    {"position", read_position, "a decimal number of 64 bits"},
+    {"position", read_position, "a 64-bit decimal number"},
     {"unit", read_unit, "bytes or transactions"},
-    {"durable", read_durable, "a decimal number of 64 bits"},
+    {"durable", read_durable, "a 64-bit decimal number"},
     {"follows", read_follows, "a node"},
     {"waits-for", read_waits_for, "nodes"},
     {"kept", read_kept, "yes or no"},
@@ -187,11 +187,13 @@ static void read_replica(struct status_reader *reader, const char *name, const c
 	if (node == reader->setup->self)
 		return;
 	if (set_has(status->connected, node))
-		error_set(&reader->error, CODE_INVALID, "printed '%s%s' twice", REPLICA, name);
+		error_set(&reader->error, CODE_INVALID, "printed status key '%s%s' twice", REPLICA,
+		          name);
 	else if (!is_whole || !read_number(value, &status->confirmed[node]))
 		error_set(&reader->error, CODE_INVALID,
-		          "printed a wrong '%s%s': expected a decimal number of 64 bits", REPLICA,
-		          name);
+		          "printed an invalid value for status key '%s%s': expected a 64-bit "
+		          "decimal number",
+		          REPLICA, name);
 	status->connected |= member_bit(node);
 }
 
@@ -208,10 +210,12 @@ static void read_line(struct status_reader *reader, bool is_whole)
 		if (strcmp(name, keys[i].name) != 0)
 			continue;
 		if ((reader->seen >> i & 1) != 0)
-			error_set(&reader->error, CODE_INVALID, "printed '%s' twice", name);
+			error_set(&reader->error, CODE_INVALID, "printed status key '%s' twice",
+			          name);
 		else if (!keys[i].read(reader, value) || (!is_whole && keys[i].read != read_detail))
-			error_set(&reader->error, CODE_INVALID, "printed a wrong '%s': expected %s",
-			          name, keys[i].expected);
+			error_set(&reader->error, CODE_INVALID,
+			          "printed an invalid value for status key '%s': expected %s", name,
+			          keys[i].expected);
 		reader->seen |= 1U << i;
 	}
 }
@@ -247,7 +251,8 @@ enum code status_reader_end(struct status_reader *reader, struct error *error)
 	if (reader->error.code != CODE_OK)
 		return error_set(error, reader->error.code, "%s", reader->error.text);
 	if (reader->length > 0)
-		return error_set(error, CODE_INVALID, "did not end its last line with a newline");
+		return error_set(error, CODE_INVALID,
+		                 "printed a status whose last line does not end with a newline");
 	if (reader->status.state == COPY_UNKNOWN)
 		return error_set(error, CODE_NOT_FOUND, "printed no state");
 	return CODE_OK;

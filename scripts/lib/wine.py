@@ -80,7 +80,7 @@ def notice_death(cluster):
     pid = next(pid for pid in member.host.pids() if b"actor.exe" in read(f"/proc/{pid}/cmdline"))
     since = boottime()
     os.kill(pid, signal.SIGKILL)
-    line = cluster.wait_log("alpha", "its process has ended", since)
+    line = cluster.wait_log("alpha", "the service's process has exited", since)
     noticed = next(when for when, text in member.daemon.lines if when >= since and text == line)
     cluster.power_off("alpha")
     cluster.power_on("alpha")

@@ -44,7 +44,7 @@ CAUSES = {
     "drain": r"{word} was drained by \w+, on {node}",
     "stop": r"it was stopped by \w+, on {node}",
     "restart": r"it was restarted by \w+, on {node}",
-    "reload": r"a reload that changes {word}\b",
+    "reload": r"a configuration reload that changes {word}\b",
 }
 
 #: At `time` the tester cut the copies on `node` off from the client, or only those of `resource`.

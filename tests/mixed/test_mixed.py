@@ -69,7 +69,9 @@ def test_a_service_moves(shared, way, wait_taken):
     shared.must("w1", "move", ROLE, way[1], "--wait", timeout=PATIENCE)
     wait_taken("move", since)
     if way == WINDOWS:
-        shared.wait_log(way[1], "resource beacon: its start was prepared", since, PATIENCE)
+        shared.wait_log(
+            way[1], "resource beacon: starting with a process that was created", since, PATIENCE
+        )
 
 
 def test_a_service_of_a_machine_without_power_starts_elsewhere(shared, way, wait_taken):
@@ -77,7 +79,9 @@ def test_a_service_of_a_machine_without_power_starts_elsewhere(shared, way, wait
     try:
         wait_taken("power-off", since)
         if way[1] in WINDOWS:
-            shared.wait_log(way[1], "resource beacon: its start was prepared", since, PATIENCE)
+            shared.wait_log(
+                way[1], "resource beacon: starting with a process that was created", since, PATIENCE
+            )
     finally:
         shared.power_on(way[0])
 

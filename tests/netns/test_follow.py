@@ -87,7 +87,7 @@ def test_in_a_maintenance_every_member_says_that_the_system_has_left_the_owner(m
     cluster.must("alpha", "maintenance", scope)
     change(cluster, "alpha", "del", NORTH)
     change(cluster, "beta", "add", NORTH)
-    text = "ssis cannot run on alpha after the maintenance: 10.77.0.51 is not on this host"
+    text = "ssis cannot run on alpha after the maintenance: address 10.77.0.51 is not on this host"
 
     def says(member):
         return text in " ".join(cluster.command(member, "status")[1].split())

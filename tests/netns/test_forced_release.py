@@ -326,7 +326,7 @@ def test_clear_ends_a_stop_that_can_never_succeed(make):
     cluster.wait_for(lambda: PROBLEM in cluster.command("w1", "status")[1], "w1 reports it")
     cluster.must("w1", "clear", "web", "alpha")
     cluster.wait_up("web", "beta")
-    cluster.wait_log("alpha", "resource app: counts as down: cleared by an operator")
+    cluster.wait_log("alpha", "resource app: now counts as down, because an operator ran")
     cluster.wait_for(lambda: cluster.command("w1", "status")[0] == 0, "all is well")
 
 
@@ -342,7 +342,7 @@ def test_a_repeated_clear_does_not_interrupt_the_check_that_it_waits_for(make):
 
     def is_cleared():
         cluster.command("w1", "clear", "web", "alpha")
-        return "cleared by an operator" in cluster.log("alpha")
+        return "because an operator ran `failoverd clear`" in cluster.log("alpha")
 
     cluster.wait_for(is_cleared, "it counts as down", PATIENCE / 2)
 

@@ -139,7 +139,7 @@ def test_what_was_given_up_and_started_by_hand_does_not_run_twice(make, tmp_path
             )
         ],
     ).boot()
-    cluster.wait_log("alpha", "continues without it")
+    cluster.wait_log("alpha", "continues without this resource")
     record = cluster.members["alpha"].directory / "run" / "left.script.helper"
     cluster.wait_for(lambda: not record.exists(), "the end of its stop", PATIENCE)
     (tmp_path / "helper-alpha").touch()

@@ -39,7 +39,10 @@ def test_an_owner_that_was_paused_tells_its_neighbours_again(make):
     daemon.cont_worker()
     cluster.wait_for(lambda: announced(cluster) == before + 1, "alpha announces again")
     assert cluster.status("alpha").json["pauses"]["longest_ms"] > 1000
-    assert "web: this node was paused: announcing its addresses again" in cluster.log("alpha")
+    assert (
+        "web: this host was paused or stalled: announcing the role's IP addresses"
+        in cluster.log("alpha")
+    )
     assert cluster.owner("web") == "alpha"
 
 

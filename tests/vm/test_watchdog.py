@@ -100,7 +100,9 @@ def test_timeout_is_read_back_and_letter_v_stops_the_device(machine):
 def test_device_that_another_program_has_is_left_to_it(machine):
     with machine("share-it") as vm:
         _, said, _ = vm.until("says", "failed")
-        assert "cannot open it: Device or resource busy; another program has it open" in said
+        assert (
+            "cannot open the device: Device or resource busy; another program has it open" in said
+        )
         vm.until("says", "the role is not covered")
         vm.until("says", "hangs")
         assert vm.stays(LONG) == []

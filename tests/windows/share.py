@@ -36,7 +36,9 @@ def in_console(program, *words, expected=0):
 def it_is_tried_as_the_service(program):
     """Only a service can log NetworkService on. Returns the section."""
     said = in_console(program, "witness", "init", r"\\nas\absent", expected=REFUSED)
-    assert "cannot be entered" in said and "tested with your account" not in said, said
+    assert (
+        "cannot enter the witness directory" in said and "tested with your account" not in said
+    ), said
     said = in_console(
         program,
         "witness",

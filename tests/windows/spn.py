@@ -72,7 +72,7 @@ def main(program, library):
             f"key = {key}\n" + "".join(map(ROLE.format, ROWS))
         )
         said = check()
-        assert re.search("^unknown +app spn: cannot ask a domain", said, re.M | re.I), said
+        assert re.search("^unknown +app spn: cannot query a domain", said, re.M | re.I), said
         installed = Path(os.environ["WINEPREFIX"], "drive_c/windows/system32/ntdsapi.dll")
         original = installed.read_bytes()
         try:

@@ -189,7 +189,9 @@ def an_answer_has_limits(node):
         node.is_refused("the witness store's answer has more than 65536 bytes", **etcd)
     # Each of several servers gets only a part of the time for which the command waits.
     with pretended_etcd(Dripper) as (_, one), pretended_etcd(Dripper) as (_, two):
-        node.is_refused("the request timed out", type="etcd", url=f"{one['url']}, {two['url']}")
+        node.is_refused(
+            "the HTTP request timed out", type="etcd", url=f"{one['url']}, {two['url']}"
+        )
 
 
 def an_etcd_wants_a_certificate_and_a_password(node):

@@ -43,7 +43,9 @@ static enum code shake_hands(const struct libcurl *api, CURL *curl, struct valid
 	if (api->get(curl, CURLINFO_CERTINFO, &chain) != CURLE_OK || chain == NULL ||
 	    (validity->begin_s = date_of(api, chain, "Start date:")) == -1 ||
 	    (validity->end_s = date_of(api, chain, "Expire date:")) == -1)
-		return error_set(error, CODE_UNSUPPORTED, "libcurl returned no certificate");
+		return error_set(error, CODE_UNSUPPORTED,
+		                 "libcurl did not return the server's certificate, so its dates "
+		                 "cannot be checked");
 	return CODE_OK;
 }
 

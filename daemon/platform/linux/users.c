@@ -50,9 +50,10 @@ enum code platform_self(struct user *user, struct error *error)
 	memcpy(user->identity, &identity, sizeof identity);
 	int failed = getpwuid_r(identity.user, &entry, buffer, sizeof buffer, &found);
 	if (found == NULL)
-		return error_set(error, CODE_NOT_FOUND, "user %u is not known on this host%s%s",
-		                 identity.user, failed == 0 ? "" : ": ",
-		                 failed == 0 ? "" : strerror(failed));
+		return error_set(
+		    error, CODE_NOT_FOUND,
+		    "this process runs as user ID %u, which is not known on this host%s%s",
+		    identity.user, failed == 0 ? "" : ": ", failed == 0 ? "" : strerror(failed));
 	describe(found, user);
 	return CODE_OK;
 }
@@ -135,9 +136,10 @@ enum code platform_lesser_writer(const char *directory, struct user *user, struc
 		return CODE_NOT_FOUND;
 	(void)getpwuid_r(facts.st_uid, &entry, buffer, sizeof buffer, &found);
 	if (found == NULL)
-		return error_set(error, CODE_DENIED,
-		                 "%s belongs to user %u, who is not known on this host", directory,
-		                 facts.st_uid);
+		return error_set(
+		    error, CODE_DENIED,
+		    "directory %s belongs to user ID %u, which is not known on this host",
+		    directory, facts.st_uid);
 	return platform_user(entry.pw_name, user, error);
 }
 

@@ -50,10 +50,11 @@ static enum code find_directory(const char *path, char directory[DIRECTORY_BYTES
 {
 	struct stat facts;
 	if (stat(path, &facts) != 0)
-		return fail(error, path, "cannot access it");
+		return fail(error, path, "cannot access the device");
 	unsigned number = major(facts.st_rdev), minor = minor(facts.st_rdev);
 	if (!S_ISCHR(facts.st_mode))
-		return error_set(error, CODE_INVALID, "%s is not a device", path);
+		return error_set(error, CODE_INVALID,
+		                 "%s cannot be the watchdog: it is not a character device", path);
 	if (number == MISC_MAJOR && minor == MISC_WATCHDOG)
 		snprintf(directory, DIRECTORY_BYTES, "/sys/class/watchdog/watchdog0");
 	else
@@ -67,7 +68,7 @@ static enum code find_directory(const char *path, char directory[DIRECTORY_BYTES
 		                 "%s: no watchdog driver is loaded (or sysfs is not mounted)",
 		                 path);
 	if (length < 0 || strstr(target, "/watchdog") == NULL)
-		return error_set(error, CODE_INVALID, "%s is not a watchdog", path);
+		return error_set(error, CODE_INVALID, "%s is not a watchdog device", path);
 	return CODE_OK;
 }
 
@@ -162,12 +163,14 @@ static enum code set_timeout(const struct watchdog_device *device, struct span t
 	/* A device with a fixed timeout refuses the request; what counts is the value read back. */
 	int refused = ioctl((int)device->handle, WDIOC_SETTIMEOUT, &got) != 0 ? errno : 0;
 	if (ioctl((int)device->handle, WDIOC_GETTIMEOUT, &got) != 0)
-		return fail(error, device->path, "cannot read the watchdog's timeout back");
+		return fail(error, device->path,
+		            "cannot read back the watchdog's timeout after setting it");
 	if (got < 1 || got > wanted)
-		return error_set(error, CODE_INVALID,
-		                 "%s: a timeout of %ds was requested, the watchdog has %ds%s%s",
-		                 device->path, wanted, got, refused == 0 ? "" : ": ",
-		                 refused == 0 ? "" : strerror(refused));
+		return error_set(
+		    error, CODE_INVALID,
+		    "%s: cannot set the watchdog's timeout to %ds: the device reports %ds%s%s",
+		    device->path, wanted, got, refused == 0 ? "" : ": ",
+		    refused == 0 ? "" : strerror(refused));
 	*armed = (struct span){got * NS_PER_SECOND};
 	return CODE_OK;
 }
@@ -175,7 +178,7 @@ static enum code set_timeout(const struct watchdog_device *device, struct span t
 enum code platform_watchdog_pet(struct watchdog_device *device, struct error *error)
 {
 	if (ioctl((int)device->handle, WDIOC_KEEPALIVE, 0) != 0)
-		return fail(error, device->path, "cannot feed it");
+		return fail(error, device->path, "cannot feed the device");
 	return CODE_OK;
 }
 
@@ -184,7 +187,7 @@ enum code platform_watchdog_disarm(struct watchdog_device *device, struct error 
 	struct watchdog_facts facts;
 	ssize_t written = write((int)device->handle, "V", 1);
 	if (written != 1)
-		return fail(error, device->path, "cannot stop it");
+		return fail(error, device->path, "cannot stop the device");
 	platform_watchdog_abandon(device);
 	enum code code = platform_watchdog_query(device->path, &facts, error);
 	if (code == CODE_OK && facts.is_running)
@@ -219,7 +222,7 @@ enum code platform_watchdog_arm(struct watchdog_device *device, struct span time
 		device->handle = open(device->path, O_WRONLY | O_CLOEXEC);
 		device->is_open = device->handle >= 0;
 		if (!device->is_open)
-			return fail(error, device->path, "cannot open it");
+			return fail(error, device->path, "cannot open the device");
 		code = check_abilities(device, error);
 	}
 	if (code == CODE_OK)

@@ -142,8 +142,9 @@ static enum code sign_and_verify(const struct libcrypto *lib, EVP_PKEY *private,
 	if (signer == NULL || verifier == NULL || public == NULL ||
 	    lib->begin_sign(signer, NULL, NULL, NULL, private) != 1 ||
 	    lib->sign(signer, signature, &length, message, sizeof message) != 1)
-		code = error_set(error, CODE_UNSUPPORTED,
-		                 "libcrypto cannot sign with this kind of key");
+		code = error_set(
+		    error, CODE_UNSUPPORTED,
+		    "cannot check the private key: libcrypto cannot sign with this kind of key");
 	else if (lib->begin_verify(verifier, NULL, NULL, NULL, public) != 1 ||
 	         lib->verify(verifier, signature, length, message, sizeof message) != 1)
 		code = CODE_DENIED;

@@ -71,7 +71,7 @@ static enum code failure(const struct network_address *address, const char *what
                          struct error *error)
 {
 	return system_failure(
-	    error, reason, "cannot %s %s/%u on interface %s%s", what,
+	    error, reason, "cannot %s address %s/%u on interface %s%s", what,
 	    address_string(&address->address).text, address->prefix, address->interface,
 	    reason == ERROR_ACCESS_DENIED ? " (the daemon has to run as an administrator)" : "");
 }
@@ -135,22 +135,23 @@ static enum code wait_until_usable(struct network *network, const struct network
 		case IpDadStateDuplicate:
 			(void)network_remove(network, address, NULL);
 			return error_set(error, CODE_EXISTS,
-			                 "another host on the network of interface %s has %s",
+			                 "address conflict: another host on the network of "
+			                 "interface %s already uses %s",
 			                 address->interface, text);
 		case IpDadStateInvalid:
 			return error_set(error, CODE_NOT_FOUND,
-			                 "interface %s lost %s as soon as it was added",
+			                 "interface %s lost address %s as soon as it was added",
 			                 address->interface, text);
 		case IpDadStateTentative:
 			break;
 		}
 		const bool is_late = instant_reached(platform_now(), until);
 		if (is_late && search.failed != NO_ERROR)
-			return failure(address, "look for", search.failed, error);
+			return failure(address, "check for", search.failed, error);
 		if (is_late)
 			return error_set(error, CODE_TIMEOUT,
-			                 "Windows keeps %s tentative on interface %s: it needs a "
-			                 "link, and Windows Server 2016 or later",
+			                 "address %s stays tentative (unusable) on interface %s: "
+			                 "it needs a link, and Windows Server 2016 or later",
 			                 text, address->interface);
 		Sleep(PAUSE_MS);
 	}
@@ -197,7 +198,9 @@ enum code network_extend(struct network *network, const struct network_address *
 		failed = network->api->set_address(row);
 	}
 	if (failed == ERROR_NOT_FOUND)
-		return error_set(error, CODE_NOT_FOUND, "the address is not on this host");
+		return error_set(
+		    error, CODE_NOT_FOUND,
+		    "cannot set the address's lifetime: the address is not on this host");
 	return failed == NO_ERROR ? CODE_OK
 	                          : failure(address, "set the lifetime of", failed, error);
 }
@@ -222,16 +225,16 @@ enum code network_remove(struct network *network, const struct network_address *
 	for (int polls = 0;; polls++) {
 		const struct search search = look_up(network, &address->address);
 		if (search.failed != NO_ERROR)
-			return failure(address, "look for", search.failed, error);
+			return failure(address, "check for", search.failed, error);
 		if (search.count == 0)
 			return CODE_OK;
 		if (network->api->delete_address == NULL)
 			return ip_api_refuse(error);
 		if (polls == REMOVALS_MAX)
-			return error_set(error, CODE_SYSTEM,
-			                 "interface %u has the address again each time it is "
-			                 "removed",
-			                 (unsigned)search.found[0].InterfaceIndex);
+			return error_set(
+			    error, CODE_SYSTEM,
+			    "cannot remove the address from interface %u: it comes back each time",
+			    (unsigned)search.found[0].InterfaceIndex);
 		const DWORD failed = remove_all(network, &search);
 		if (failed != NO_ERROR)
 			return failure(address, "remove", failed, error);
@@ -244,7 +247,7 @@ enum code network_present(struct network *network, const struct network_address 
 	const struct search search = look_up(network, &address->address);
 	*present = search.count > 0;
 	return search.failed == NO_ERROR ? CODE_OK
-	                                 : failure(address, "look for", search.failed, error);
+	                                 : failure(address, "check for", search.failed, error);
 }
 
 enum code network_is_in_place(struct network *network, const struct network_address *address,
@@ -257,7 +260,7 @@ enum code network_is_in_place(struct network *network, const struct network_addr
 		*stands = *stands || (search.found[i].InterfaceIndex == index &&
 		                      search.found[i].DadState != IpDadStateDuplicate);
 	return search.failed == NO_ERROR ? CODE_OK
-	                                 : failure(address, "look for", search.failed, error);
+	                                 : failure(address, "check for", search.failed, error);
 }
 
 enum code network_find(struct network *network, const struct address *address,
@@ -269,9 +272,10 @@ enum code network_find(struct network *network, const struct address *address,
 	memset(place, 0, sizeof *place);
 	address_format(address, text);
 	if (search.failed != NO_ERROR)
-		return system_failure(error, search.failed, "cannot look for %s", text);
+		return system_failure(error, search.failed,
+		                      "cannot check whether address %s is on this host", text);
 	if (search.count == 0 || !network_link_of(network, search.found[0].InterfaceIndex, &link))
-		return error_set(error, CODE_NOT_FOUND, "%s is not on this host", text);
+		return error_set(error, CODE_NOT_FOUND, "address %s is not on this host", text);
 	(void)snprintf(place->interface, sizeof place->interface, "%s", link.interface);
 	return CODE_OK;
 }

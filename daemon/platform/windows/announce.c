@@ -177,14 +177,15 @@ enum code network_can_announce(struct network *network, const struct network_add
 		                 key);
 	if (network->api->get_interface != NULL && network->api->get_interface(&row) == NO_ERROR &&
 	    row.DadTransmits == 0)
-		return error_set(error, CODE_UNSUPPORTED,
-		                 "Windows sends no gratuitous ARP without duplicate detection: "
-		                 "netsh interface ipv4 set interface %lu dadtransmits=3",
-		                 row.InterfaceIndex);
+		return error_set(
+		    error, CODE_UNSUPPORTED,
+		    "Windows sends no gratuitous ARP while duplicate address detection is off: run "
+		    "netsh interface ipv4 set interface %lu dadtransmits=3",
+		    row.InterfaceIndex);
 	if (address->prefix >= BITS_V4 - 1)
 		return error_set(error, CODE_UNSUPPORTED,
-		                 "with /%u, Windows may send no ARP request from the address: use "
-		                 "the prefix length of its subnet",
+		                 "with prefix length /%u, Windows may not announce the address by "
+		                 "ARP: use the prefix length of its subnet",
 		                 address->prefix);
 	return CODE_OK;
 }
@@ -258,7 +259,8 @@ static enum code announce_v6(const struct network *network, const struct network
 		(void)closesocket(by);
 	if (failed == 0)
 		return CODE_OK;
-	return system_failure(error, (uint32_t)failed, "announcement of %s on %s was lost",
+	return system_failure(error, (uint32_t)failed,
+	                      "cannot send the IPv6 neighbour advertisement for %s on interface %s",
 	                      address_string(&address->address).text, address->interface);
 }
 
@@ -302,8 +304,8 @@ enum code network_conflicts_open(struct network_conflicts **rivals, struct netwo
 	(void)address;
 	(void)hooks;
 	return error_set(error, CODE_UNSUPPORTED,
-	                 "programs cannot detect address conflicts on Windows; it logs "
-	                 "them itself (event 4199 of Tcpip)");
+	                 "failoverd cannot detect address conflicts on Windows; Windows logs them "
+	                 "itself (Tcpip event 4199)");
 }
 
 void network_conflicts_close(struct network_conflicts *rivals)

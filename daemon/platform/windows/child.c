@@ -78,11 +78,11 @@ static const struct {
     {0xC000013A, "Ctrl+C", "Interrupted", false},
     {0xC0000005, NULL, "access violation", false},
     {0xC00000FD, NULL, "stack overflow", false},
-    {0xC0000135, NULL, "a DLL is missing", true},
+    {0xC0000135, NULL, "a required DLL is missing", true},
     {0xC0000139, NULL, "a DLL has the wrong version", true},
     {0xC0000142, NULL, "a DLL failed to initialize", true},
     {0xC0000374, NULL, "damaged heap", false},
-    {0xC0000409, NULL, "damaged stack, or abort", false},
+    {0xC0000409, NULL, "stack corruption, or abort()", false},
 };
 
 static void describe_exception(DWORD status, struct child_end *end)
@@ -168,12 +168,13 @@ static void report_beginning(struct child *child)
 	struct error problem;
 	if (child->unkept != NO_ERROR) {
 		(void)system_failure(&problem, child->unkept,
-		                     "cannot pass the child's job object to the guard");
+		                     "cannot pass the program's job object to the guard process");
 		child->events.output(child->events.context, problem.text, strlen(problem.text));
 		child->events.output(child->events.context, "\n", 1);
 	}
 	if (child->unresumed != NO_ERROR)
-		(void)system_failure(&problem, child->unresumed, "cannot resume the new process");
+		(void)system_failure(&problem, child->unresumed,
+		                     "cannot resume the new process, which was created suspended");
 	child->has_begun = true;
 	child->events.began(child->events.context,
 	                    child->unresumed != NO_ERROR ? problem.text : NULL);
@@ -211,7 +212,8 @@ enum code child_watch(struct child *child, uv_loop_t *loop, struct error *error)
 	const int failed =
 	    watch_open(&child->end, loop, child->process, WATCH_STATE, on_turn, child);
 	if (failed != 0)
-		return error_set(error, CODE_SYSTEM, "cannot watch a child process: %s",
+		return error_set(error, CODE_SYSTEM,
+		                 "cannot watch for the exit of a child process: %s",
 		                 uv_strerror(failed));
 	if (child->process == NULL)
 		watch_again(child->end);
@@ -360,7 +362,7 @@ void platform_child_close(struct child *child)
 	 * that file as soon as the service has stopped. */
 	if (child->is_tied && !child_has_ended(child->process)) {
 		(void)job_kill(child->job);
-		blocking_begin("the end of a process");
+		blocking_begin("a killed process to exit");
 		(void)WaitForSingleObject(child->process, TIED_END_MS);
 		blocking_end();
 	}
@@ -405,7 +407,8 @@ enum code platform_child_adopt(struct child **child, uv_loop_t *loop,
 		made->output = output_find(loop, before->output_path, &heard);
 	enum code code = child_watch(made, loop, error);
 	if (code == CODE_OK && failed != NO_ERROR)
-		code = system_failure(error, failed, "cannot watch process %lld",
+		code = system_failure(error, failed,
+		                      "cannot watch process %lld, which an earlier daemon started",
 		                      (long long)before->id->pid);
 	if (code == CODE_OK) {
 		/* the earlier worker has already given the guard the job */
@@ -553,7 +556,7 @@ static enum code prepare(struct start *start, struct child *child, uv_loop_t *lo
 {
 	const struct output_events heard = child_output_events(child);
 	enum code code = arguments_of(options->command, &start->arguments, error);
-	blocking_begin("a secret file or a logon");
+	blocking_begin("a secret file to be read or a user to be logged on");
 	if (code == CODE_OK)
 		code = child_environment_make(&start->variables, options->environment,
 		                              options->secret_files, error);
@@ -574,7 +577,8 @@ static enum code prepare(struct start *start, struct child *child, uv_loop_t *lo
 		return error_set(error, CODE_INVALID, "cannot run %s: its environment is not UTF-8",
 		                 options->command->words);
 	if (!find_directory(options->directory, start->directory))
-		return error_set(error, CODE_INVALID, "%s: not UTF-8, or too long",
+		return error_set(error, CODE_INVALID,
+		                 "working directory %s: the path is not UTF-8, or is too long",
 		                 options->directory);
 	start->input = open_input(child, options);
 	if (start->input == INVALID_HANDLE_VALUE)

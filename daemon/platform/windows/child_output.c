@@ -116,15 +116,18 @@ enum code output_make(struct output **output, uv_loop_t *loop, const char *path,
 {
 	HANDLE reader;
 	if (!make_pipe(&reader, writer))
-		return system_failure(error, GetLastError(), "cannot create a pipe");
+		return system_failure(error, GetLastError(),
+		                      "cannot create a pipe for the program's output");
 	*output = open_output(loop, reader, events);
 	if (*output == NULL)
-		return system_failure(error, GetLastError(), "cannot watch a pipe");
+		return system_failure(error, GetLastError(),
+		                      "cannot watch the pipe for the program's output");
 	if (path == NULL)
 		return CODE_OK;
 	(*output)->holders = open_file(path, CREATE_ALWAYS);
 	if ((*output)->holders == NULL)
-		return system_failure(error, GetLastError(), "%s: cannot be written", path);
+		return system_failure(error, GetLastError(),
+		                      "cannot write the program's output file %s", path);
 	return CODE_OK;
 }
 
@@ -189,8 +192,9 @@ static bool explain(struct output *output, DWORD *length)
 	if (reason == ERROR_BROKEN_PIPE || reason == output->failed)
 		return false;
 	output->failed = reason;
-	*length = (DWORD)snprintf(output->bytes, READ_BYTES, "cannot read the child's output: %s\n",
-	                          text_reason(reason).text);
+	*length =
+	    (DWORD)snprintf(output->bytes, READ_BYTES, "cannot read the program's output: %s\n",
+	                    text_reason(reason).text);
 	return true;
 }
 

@@ -223,8 +223,8 @@ enum code segment_socket_open(struct segment_socket **made, const struct network
 		*made = opened;
 		return CODE_OK;
 	}
-	const enum code code =
-	    system_failure(error, (uint32_t)WSAGetLastError(), "cannot open a raw socket for TCP");
+	const enum code code = system_failure(error, (uint32_t)WSAGetLastError(),
+	                                      "cannot open a raw socket to send TCP segments");
 	segment_socket_close(opened);
 	return code;
 }

@@ -62,7 +62,8 @@ enum code console_open_browser(uv_loop_t *loop, const char *url, char redirect[F
 	(void)loop;
 	redirect[0] = '\0';
 	if (length == 0 || length >= MAX_PATH)
-		return error_set(error, CODE_SYSTEM, "cannot find the Windows directory");
+		return error_set(error, CODE_SYSTEM,
+		                 "cannot open a browser: the Windows directory was not found");
 	(void)text_format(program, TEXT_PATH_UNITS, L"%ls\\explorer.exe", directory);
 	(void)text_format(line, TEXT_PATH_UNITS, L"explorer.exe \"%hs\"", url);
 	if (!CreateProcessW(program, line, NULL, NULL, FALSE, 0, NULL, NULL, &start, &made))

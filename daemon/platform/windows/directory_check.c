@@ -19,7 +19,7 @@ enum {
 	WRITES = FILE_WRITE_DATA | FILE_APPEND_DATA | GENERIC_WRITE,
 };
 
-static const char REMEDY[] = "use a place that only administrators can change";
+static const char REMEDY[] = "use a location that only administrators can change";
 
 /* NT SERVICE\TrustedInstaller owns the system drive and Program Files. */
 static bool is_installer(PSID who)
@@ -62,8 +62,8 @@ enum code directory_check_rights(const char *path, PSECURITY_DESCRIPTOR rights,
 		return error_set(error, CODE_DENIED, "%s can be changed by everyone: %s", path,
 		                 REMEDY);
 	if (!may_change(owner))
-		return error_set(error, CODE_DENIED, "%s belongs to %s: %s", path,
-		                 account_name_of(owner).text, REMEDY);
+		return error_set(error, CODE_DENIED, "%s belongs to the untrusted account %s: %s",
+		                 path, account_name_of(owner).text, REMEDY);
 	for (DWORD i = 0; i < list->AceCount; i++) {
 		void *found = NULL;
 		if (!GetAce(list, i, &found))
@@ -71,7 +71,8 @@ enum code directory_check_rights(const char *path, PSECURITY_DESCRIPTOR rights,
 			                      "%s: cannot read its permissions", path);
 		ACCESS_ALLOWED_ACE *entry = found;
 		if (is_harmful(entry, reliance) && !may_change(&entry->SidStart))
-			return error_set(error, CODE_DENIED, "%s can be changed by %s: %s", path,
+			return error_set(error, CODE_DENIED,
+			                 "%s can be changed by the untrusted account %s: %s", path,
 			                 account_name_of(&entry->SidStart).text, REMEDY);
 	}
 	return CODE_OK;

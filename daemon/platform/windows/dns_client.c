@@ -35,7 +35,8 @@ bool dns_client_exists(void)
 
 static enum code refuse(struct error *error)
 {
-	return error_set(error, CODE_UNSUPPORTED, "this system lacks dnsapi.dll");
+	return error_set(error, CODE_UNSUPPORTED,
+	                 "this system lacks dnsapi.dll, which is needed to query and update DNS");
 }
 
 static IP4_ARRAY servers_of(const struct dns_place *place)
@@ -92,10 +93,10 @@ enum code dns_client_ask(const struct dns_place *place, struct dns_records *foun
 	for (size_t i = 0; i < KINDS; i++) {
 		const DNS_STATUS status = ask_for(&kinds[i], place, &records);
 		if (status == DNS_ERROR_RCODE_REFUSED)
-			return error_set(
-			    error, CODE_INVALID,
-			    "REFUSED: the server must be authoritative for the zone of %s",
-			    place->record);
+			return error_set(error, CODE_INVALID,
+			                 "query REFUSED: the DNS server must be authoritative for "
+			                 "the zone of %s",
+			                 place->record);
 		if (status != NO_ERROR)
 			return error_set(error, CODE_SYSTEM, "%s", text_reason((DWORD)status).text);
 		if (kinds[i].type == DNS_TYPE_CNAME && records.count > 0)
@@ -156,12 +157,12 @@ static enum code modify(const struct dns_place *place, DNS_RECORDA *added, DNS_R
 	                                                     NULL, &servers, NULL);
 	if (status == DNS_ERROR_RCODE_REFUSED)
 		return error_set(error, CODE_DENIED,
-		                 "REFUSED: the account of each node needs the right to write the "
-		                 "name in the DNS");
+		                 "REFUSED: the account of each node needs the right to update the "
+		                 "name's DNS record");
 	if (status == DNS_ERROR_RCODE_SERVER_FAILURE)
 		return error_set(error, CODE_DENIED,
-		                 "SERVFAIL: see the server's log; Samba answers this if the name "
-		                 "belongs to another account");
+		                 "SERVFAIL: see the DNS server's log; Samba answers this if the "
+		                 "name belongs to another account");
 	return status == NO_ERROR
 	           ? CODE_OK
 	           : error_set(error, CODE_SYSTEM, "%s", text_reason((DWORD)status).text);

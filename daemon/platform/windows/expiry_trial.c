@@ -45,25 +45,25 @@ static enum code renew_and_watch(struct network *network, const struct network_a
 			return code;
 		if (is_present && !is_within(renewed, before, LATEST_MS))
 			return error_set(error, CODE_UNSUPPORTED,
-			                 "Windows kept a spare address beyond its lifetime in the "
-			                 "test of address expiry");
+			                 "the test of address expiry failed: Windows kept a spare "
+			                 "address beyond its lifetime");
 		if (is_present) {
 			seen = before;
 			continue;
 		}
 		if (is_within(asked, platform_now(), EARLIEST_MS))
 			return error_set(error, CODE_UNSUPPORTED,
-			                 "Windows removed a spare address before its lifetime "
-			                 "ended in the test of address expiry");
+			                 "the test of address expiry failed: Windows removed a "
+			                 "spare address before its lifetime ended");
 		if (is_within(asked, platform_now(), LATEST_MS) &&
 		    !is_within(renewed, seen, EARLIEST_MS))
 			return CODE_OK;
 		break;
 	}
-	return code != CODE_OK
-	           ? code
-	           : error_set(error, CODE_TIMEOUT,
-	                       "the host was too busy to measure whether addresses expire");
+	return code != CODE_OK ? code
+	                       : error_set(error, CODE_TIMEOUT,
+	                                   "the host was too busy to measure whether addresses "
+	                                   "expire; the test will be repeated");
 }
 
 enum code expiry_trial(struct network *network, const struct network_address *spare, HANDLE stop,

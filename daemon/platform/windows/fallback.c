@@ -131,9 +131,8 @@ static DWORD WINAPI measure(void *context)
 	struct error error;
 	for (DWORD pause = AGAIN_MS; try_all(fallback, &error) != CODE_OK;
 	     pause = pause < AGAIN_LIMIT_MS ? 2 * pause : pause) {
-		(void)error_wrap(
-		    &error,
-		    "virtual addresses stay on this host if guard and worker are killed or frozen");
+		(void)error_wrap(&error, "virtual addresses stay on this host if both failoverd "
+		                         "processes (guard and worker) are killed or frozen");
 		AcquireSRWLockExclusive(&fallback->lock);
 		fallback->why = error;
 		ReleaseSRWLockExclusive(&fallback->lock);
@@ -149,8 +148,9 @@ static DWORD WINAPI measure(void *context)
 static void begin_trials(struct fallback *fallback)
 {
 	fallback->lifetime = FALLBACK_PENDING;
-	(void)error_set(&fallback->why, CODE_OK,
-	                "address expiry is being measured with a spare address");
+	(void)error_set(
+	    &fallback->why, CODE_OK,
+	    "still testing, with a spare address, whether Windows removes expired addresses");
 	fallback->stop = CreateEventW(NULL, TRUE, FALSE, NULL);
 	if (fallback->stop != NULL)
 		fallback->thread = CreateThread(NULL, 0, measure, fallback, 0, NULL);
@@ -158,7 +158,7 @@ static void begin_trials(struct fallback *fallback)
 		return;
 	fallback->lifetime = FALLBACK_NONE;
 	(void)error_set(&fallback->why, CODE_SYSTEM,
-	                "cannot start a thread to measure address lifetimes");
+	                "cannot start a thread to test whether addresses expire on this host");
 }
 
 struct fallback *fallback_open(const struct config *config, const char *run_dir, int64_t guard)
@@ -180,8 +180,8 @@ struct fallback *fallback_open(const struct config *config, const char *run_dir,
 	}
 	if (!is_long_enough(config))
 		(void)error_set(&made->why, CODE_OK,
-		                "Windows counts address lifetimes in whole seconds, and lease + "
-		                "release is less than 2.5s");
+		                "address lifetimes are not used: Windows counts them in whole "
+		                "seconds, and lease + release is less than 2.5s");
 	else if (made->spares[0].prefix == 0 && made->spares[1].prefix == 0)
 		made->lifetime = FALLBACK_ACTIVE;
 	else

@@ -256,16 +256,18 @@ static const DWORD HARMFUL = FILE_READ_DATA | FILE_WRITE_DATA | FILE_APPEND_DATA
 static enum code refuse(const char *path, PSID who, const char *what, struct error *error)
 {
 	return error_set(error, CODE_DENIED,
-	                 "%s: %s %s the secret: icacls \"%s\" /inheritance:r /grant:r *S-1-5-18:F "
-	                 "*S-1-5-32-544:F",
+	                 "%s: %s %s the secret: run icacls \"%s\" /inheritance:r /grant:r "
+	                 "*S-1-5-18:F *S-1-5-32-544:F",
 	                 path, account_name_of(who).text, what, path);
 }
 
 static enum code judge_list(const char *path, enum secret_kind kind, PACL list, struct error *error)
 {
 	if (list == NULL)
-		return error_set(error, CODE_DENIED, "%s: everyone can read and replace the secret",
-		                 path);
+		return error_set(
+		    error, CODE_DENIED,
+		    "%s: everyone can read and replace this secret file: restrict its permissions",
+		    path);
 	for (DWORD i = 0; i < list->AceCount; i++) {
 		void *entry = NULL;
 		PSID who = GetAce(list, i, &entry) ? account_allowed(entry, HARMFUL) : NULL;
@@ -403,8 +405,9 @@ static enum code measure(const char *path, HANDLE file, uint64_t *size, struct e
 	if (!GetFileInformationByHandle(file, &facts))
 		return system_failure(error, GetLastError(), "%s", path);
 	if ((facts.dwFileAttributes & FILE_ATTRIBUTE_REPARSE_POINT) != 0)
-		return error_set(error, CODE_DENIED,
-		                 "%s: is a link, which is not followed: remove it", path);
+		return error_set(
+		    error, CODE_DENIED,
+		    "%s is a link, which is not followed for security reasons: remove it", path);
 	*size = (uint64_t)facts.nFileSizeHigh << 32 | facts.nFileSizeLow;
 	return CODE_OK;
 }

@@ -348,8 +348,8 @@ enum fallback_state filter_state(const struct filter *filter, struct error *deta
 	}
 	if (failed == STARTING) {
 		(void)error_set(detail, CODE_OK,
-		                "waiting for the permits of guard and worker, the filter rules "
-		                "that let the addresses' packets pass");
+		                "waiting until guard and worker have added the filter rules that "
+		                "let the virtual addresses' packets pass");
 		return FALLBACK_PENDING;
 	}
 	if (failed != NO_ERROR) {
@@ -359,9 +359,10 @@ enum fallback_state filter_state(const struct filter *filter, struct error *deta
 		                failed);
 		return FALLBACK_NONE;
 	}
-	(void)error_set(detail, CODE_OK,
-	                "Windows drops the IP packets of addresses once guard and worker have both "
-	                "ended; not while they are frozen, and not ARP");
+	(void)error_set(
+	    detail, CODE_OK,
+	    "Windows drops the IP packets of virtual addresses once guard and worker have both "
+	    "exited; it drops none while they are frozen, and never drops ARP");
 	return FALLBACK_ACTIVE;
 }
 
@@ -385,10 +386,14 @@ enum code fallback_remove(struct filter *permit, const char *run_dir, struct err
 	                       (none.session == NULL && failed != ERROR_ACCESS_DENIED);
 	close_session(&none);
 	if (is_absent)
-		return error_set(error, CODE_NOT_FOUND, "there is no address filter");
+		return error_set(
+		    error, CODE_NOT_FOUND,
+		    "no address filter is installed in the Windows Filtering Platform");
 	failed = transact(&none, replace_blocks);
 	if (failed != NO_ERROR)
-		return system_failure(error, failed, "cannot remove the address filter");
+		return system_failure(
+		    error, failed,
+		    "cannot remove the address filter from the Windows Filtering Platform");
 	/* Removing the sublayer fails while a permit is left, but the sublayer alone blocks
 	 * nothing. */
 	(void)transact(&none, remove_sublayer);

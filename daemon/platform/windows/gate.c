@@ -6,4 +6,4 @@
 #include "daemon/platform/gate.h"
 
 const char GATE_ABSENCE[] =
-    "Windows has no packet gate, which would silence an address at its lease end";
+    "Windows has no packet gate, the kernel filter that blocks an address when its lease ends";

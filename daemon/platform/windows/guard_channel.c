@@ -50,8 +50,10 @@ static void wait_for_go(const HANDLE handles[GUARD_HANDLES])
 	const HANDLE either[] = {handles[GUARD_GO], handles[GUARD_PROCESS]};
 	const DWORD first = WaitForMultipleObjects(2, either, FALSE, INFINITE);
 	if (first == WAIT_FAILED)
-		(void)fprintf(stderr, "cannot wait for the guard: %s\n",
-		              text_reason(GetLastError()).text);
+		(void)fprintf(
+		    stderr,
+		    "the worker exits: cannot wait for the guard process to let it start: %s\n",
+		    text_reason(GetLastError()).text);
 	if (first != WAIT_OBJECT_0)
 		exit(EXIT_NOT_RUN);
 }
@@ -89,7 +91,8 @@ enum code guard_channel_watch(struct guard_channel *channel, uv_loop_t *loop,
 	const int failed = watch_open(&channel->watch, loop, channel->handles[GUARD_PROCESS],
 	                              WATCH_STATE, on_gone, channel);
 	return failed == 0 ? CODE_OK
-	                   : error_set(error, CODE_SYSTEM, "cannot watch the guard: %s",
+	                   : error_set(error, CODE_SYSTEM,
+	                               "cannot watch for the exit of the guard process: %s",
 	                               uv_strerror(failed));
 }
 
@@ -141,7 +144,7 @@ enum code guard_channel_start_installed(char *const argv[], int64_t *pid, struct
 	free(guard);
 	launch_end(&launch);
 	if (!is_made)
-		return system_failure(error, reason, "guard: cannot create a process");
+		return system_failure(error, reason, "cannot start a new guard process");
 	CloseHandle(made.hThread);
 	CloseHandle(made.hProcess);
 	*pid = made.dwProcessId;

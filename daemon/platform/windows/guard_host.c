@@ -136,8 +136,9 @@ enum code guard_host_open(struct guard_host **host, char *lacking, size_t size, 
 	if (!open_handles(made)) {
 		const DWORD reason = GetLastError();
 		guard_host_close(made);
-		return system_failure(error, reason,
-		                      "cannot create the guard's events and handles");
+		return system_failure(
+		    error, reason,
+		    "cannot create the Windows events and handles that the guard process needs");
 	}
 	/* Wake the guard on resume: leases expire during sleep, and the time of day that its timer
 	 * uses may be wrong afterwards. libuv wakes the worker in the same way. */
@@ -259,13 +260,16 @@ enum code guard_host_spawn(struct guard_host *host, char *const argv[],
 	host->is_ready = false;
 	HANDLE thread = CreateThread(NULL, 0, create, &creation, 0, NULL);
 	if (thread == NULL)
-		return system_failure(error, GetLastError(), "guard: cannot create a thread");
+		return system_failure(
+		    error, GetLastError(),
+		    "guard: cannot create the thread that starts the worker process");
 	while (!creation.is_over)
 		if (WaitForSingleObject(thread, run_duty(duty)) == WAIT_FAILED)
 			Sleep(FAILED_PAUSE_MS);
 	CloseHandle(thread);
 	if (creation.failed != ERROR_SUCCESS)
-		return system_failure(error, creation.failed, "guard: cannot create a process");
+		return system_failure(error, creation.failed,
+		                      "guard: cannot create the worker process");
 	const PROCESS_INFORMATION made = creation.made;
 	CloseHandle(made.hThread);
 	*worker = (struct worker_id){made.dwProcessId, child_time_of(made.hProcess)};
@@ -278,7 +282,9 @@ enum code guard_host_spawn(struct guard_host *host, char *const argv[],
 	const DWORD reason = GetLastError();
 	(void)TerminateProcess(made.hProcess, JOB_KILLED);
 	CloseHandle(made.hProcess);
-	return system_failure(error, reason, "guard: cannot query the new worker");
+	return system_failure(
+	    error, reason,
+	    "guard: killed the new worker process, because its start time cannot be read");
 }
 
 void guard_host_go(struct guard_host *host)
@@ -388,8 +394,8 @@ static bool open_worker(const struct worker_id *worker, DWORD access, HANDLE *pr
 	return false;
 }
 
-const char GUARD_HOST_AFTERMATH[] = "Windows has ended its processes and services, except for IIS "
-				    "and services that share a process";
+const char GUARD_HOST_AFTERMATH[] = "Windows has terminated that daemon's processes and services, "
+				    "except for IIS and services that share a process";
 
 bool guard_host_worker_lives(const struct worker_id *worker)
 {
@@ -408,8 +414,9 @@ bool guard_host_end_orphan(const struct worker_id *worker, struct error *error)
 	/* The old worker's children keep running only if this guard holds their jobs. The next
 	 * worker adopts them. */
 	if (process == NULL || !job_inherit(process) || !TerminateProcess(process, JOB_KILLED))
-		(void)system_failure(error, GetLastError(),
-		                     "cannot take over from the earlier worker");
+		(void)system_failure(
+		    error, GetLastError(),
+		    "cannot take over from the worker process of an earlier daemon");
 	if (process != NULL)
 		CloseHandle(process);
 	return false;

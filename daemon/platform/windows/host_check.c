@@ -88,8 +88,8 @@ enum code platform_check_right(int64_t pid, enum right right, struct error *erro
 		const char *text;
 	} lacks[RIGHTS] = {
 	    [RIGHT_ADDRESSES] = {CODE_DENIED,
-	                         "only administrators may change addresses (the service is one; "
-	                         "open a console with \"Run as administrator\")"},
+	                         "only administrators may change IP addresses (the service runs as "
+	                         "one; open a console with \"Run as administrator\")"},
 	    [RIGHT_USERS] = {CODE_UNSUPPORTED,
 	                     "only a service that runs as LocalSystem can log other users on"},
 	    [RIGHT_REBOOT] = {CODE_DENIED, "the user right \"Shut down the system\" is missing"},
@@ -103,7 +103,7 @@ enum code platform_check_right(int64_t pid, enum right right, struct error *erro
 		return ip_api_refuse(error);
 	const DWORD failed = ask_token(pid, right, &has_right);
 	if (failed != ERROR_SUCCESS)
-		return error_set(error, CODE_SYSTEM, "cannot read the rights of %s: %s",
+		return error_set(error, CODE_SYSTEM, "cannot read the Windows privileges of %s: %s",
 		                 pid == 0 ? "this process" : "the daemon",
 		                 text_reason(failed).text);
 	return has_right ? CODE_OK : error_set(error, lacks[right].code, "%s", lacks[right].text);

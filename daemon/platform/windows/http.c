@@ -494,14 +494,15 @@ static enum code explain(const struct exchange *exchange, DWORD failure, struct 
 		enum code code;
 		const char *text;
 	} reasons[] = {
-	    {ERROR_WINHTTP_TIMEOUT, CODE_TIMEOUT, "the request timed out"},
+	    {ERROR_WINHTTP_TIMEOUT, CODE_TIMEOUT, "the HTTP request timed out"},
 	    {ERROR_WINHTTP_NAME_NOT_RESOLVED, CODE_SYSTEM, "the server's name cannot be looked up"},
 	    {ERROR_WINHTTP_CANNOT_CONNECT, CODE_SYSTEM, "cannot connect to the server"},
 	    {ERROR_WINHTTP_CONNECTION_ERROR, CODE_SYSTEM, no_end},
 	    {WSAECONNRESET, CODE_SYSTEM, no_end},
 	    {ERROR_WINHTTP_INVALID_SERVER_RESPONSE, CODE_SYSTEM,
 	     "the server's answer is empty, or is not HTTP"},
-	    {ERROR_WINHTTP_HEADER_SIZE_OVERFLOW, CODE_SYSTEM, "the server's headers are too long"},
+	    {ERROR_WINHTTP_HEADER_SIZE_OVERFLOW, CODE_SYSTEM,
+	     "the server's HTTP headers are too long"},
 	    {ERROR_WINHTTP_SECURE_FAILURE, CODE_SYSTEM, no_handshake},
 	    {ERROR_WINHTTP_SECURE_CHANNEL_ERROR, CODE_SYSTEM, no_handshake},
 	    {ERROR_WINHTTP_CLIENT_AUTH_CERT_NEEDED, CODE_SYSTEM,

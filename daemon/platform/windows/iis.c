@@ -158,7 +158,8 @@ enum code iis_query(SC_HANDLE manager, const char *unit, struct service_view *vi
 	}
 	return code != CODE_OK
 	           ? error_set(error, CODE_SYSTEM, "%s", why.text)
-	           : error_set(error, CODE_SYSTEM, "%s: its state is '%s'", unit, answer.line);
+	           : error_set(error, CODE_SYSTEM, "%s: IIS reports the unexpected state '%s'",
+	                       unit, answer.line);
 }
 
 enum code iis_order(SC_HANDLE manager, const char *unit, bool is_start, struct error *error)
@@ -195,6 +196,6 @@ enum code iis_set_manual(const char *unit, void (*changed)(const char *unit, con
 		return CODE_OK;
 	const enum code code = appcmd("set", unit, kind_of(unit)->set_manual, &answer, error);
 	if (code == CODE_OK && changed != NULL)
-		changed(unit, "no longer starts with IIS");
+		changed(unit, "no longer starts automatically with IIS");
 	return code;
 }

@@ -61,7 +61,7 @@ static void close_service(struct service *service)
 static enum code ended(struct error *error)
 {
 	return error_set(error, CODE_SYSTEM,
-	                 "the service exited: its log or `failoverd check` says why");
+	                 "the failoverd service exited: see its log, or run `failoverd check`");
 }
 
 static enum code failed(DWORD reason, const char *what, struct error *error)
@@ -71,8 +71,10 @@ static enum code failed(DWORD reason, const char *what, struct error *error)
 		                 "the failoverd service is not installed on this host: failoverd "
 		                 "service install");
 	if (reason == ERROR_ACCESS_DENIED)
-		return error_set(error, CODE_DENIED,
-		                 "only administrators may %s: open the console as one", what);
+		return error_set(
+		    error, CODE_DENIED,
+		    "only administrators may %s: open the console with \"Run as administrator\"",
+		    what);
 	if (reason == ERROR_SERVICE_REQUEST_TIMEOUT)
 		return system_failure(error, reason,
 		                      "cannot %s (its log or `failoverd check` may say why)", what);
@@ -137,7 +139,8 @@ enum code platform_check_boot(const char *state_dir, struct error *error)
 	(void)state_dir; /* the service can be installed with any state directory */
 	close_service(&service);
 	if (!is_known)
-		return error_set(error, CODE_NOT_FOUND, "no service is known to run this daemon");
+		return error_set(error, CODE_NOT_FOUND,
+		                 "no Windows service was found that starts failoverd");
 	return found.config.dwStartType <= SERVICE_AUTO_START
 	           ? CODE_OK
 	           : error_set(error, CODE_DENIED, "sc.exe config failoverd start= auto");
@@ -225,9 +228,10 @@ static void set_options(struct installation *installation, SC_HANDLE service)
 		void *value;
 	} options[] = {
 	    {"description", SERVICE_CONFIG_DESCRIPTION, &description},
-	    {"restart after a failure", SERVICE_CONFIG_FAILURE_ACTIONS, &actions},
-	    {"restart after an exit code", SERVICE_CONFIG_FAILURE_ACTIONS_FLAG, &always},
-	    {"time to hand over at shutdown", SERVICE_CONFIG_PRESHUTDOWN_INFO, &shutdown},
+	    {"automatic restart after a crash", SERVICE_CONFIG_FAILURE_ACTIONS, &actions},
+	    {"automatic restart after an error exit", SERVICE_CONFIG_FAILURE_ACTIONS_FLAG, &always},
+	    {"extra time at shutdown to hand over roles", SERVICE_CONFIG_PRESHUTDOWN_INFO,
+	     &shutdown},
 	    {"a service SID of its own", SERVICE_CONFIG_SERVICE_SID_INFO, &identity},
 	};
 	installation->lacking[0] = '\0';
@@ -235,7 +239,7 @@ static void set_options(struct installation *installation, SC_HANDLE service)
 		if (!ChangeServiceConfig2W(service, options[i].what, options[i].value))
 			lack(installation, options[i].name);
 	if (!event_log_add_source())
-		lack(installation, "texts in the Event Log");
+		lack(installation, "message texts for the Event Log");
 	if (!logon_add_accounts())
 		lack(installation, "accounts for the programs that the service runs");
 }
@@ -377,7 +381,7 @@ enum code platform_install(struct installation *installation, struct error *erro
 	SetLastError(ERROR_FILENAME_EXCED_RANGE);
 	if (!make_line(installation->words, line))
 		return system_failure(error, GetLastError(),
-		                      "cannot make the service's command line");
+		                      "cannot build the command line of the failoverd service");
 	if (installation->user != NULL && !name_account(installation->user, account))
 		return error_set(error, CODE_INVALID, "'%s' is not a valid user name",
 		                 installation->user);
@@ -418,7 +422,7 @@ enum code platform_uninstall(struct error *error)
 		code = read_state(&service, &state, error);
 	if (code == CODE_OK && state != SERVICE_STOPPED)
 		code = error_set(error, CODE_EXISTS,
-		                 "the service is running: run failoverd service stop");
+		                 "the service is running: run failoverd service stop first");
 	else if (code == CODE_OK && !DeleteService(service.service))
 		code = failed(GetLastError(), what, error);
 	if (code == CODE_OK)
@@ -439,7 +443,8 @@ static enum code wait_for(const struct service *service, DWORD wanted, struct sp
 		if (state == SERVICE_STOPPED)
 			return ended(error);
 		if (instant_reached(platform_now(), until))
-			return error_set(error, CODE_TIMEOUT, "the service is still %s",
+			return error_set(error, CODE_TIMEOUT,
+			                 "timed out: the failoverd service is still %s",
 			                 wanted == SERVICE_RUNNING ? "starting" : "stopping");
 		Sleep(PAUSE_MS);
 	}

@@ -324,7 +324,8 @@ enum code network_interfaces(struct network *network, unsigned *indexes, size_t 
 	const DWORD failed = network->api->get_links(&table);
 	*count = 0;
 	if (failed != NO_ERROR)
-		return system_failure(error, failed, "cannot list the interfaces");
+		return system_failure(error, failed,
+		                      "cannot list the interfaces (network adapters) of this host");
 	for (ULONG i = 0; i < table->NumEntries; i++) {
 		const MIB_IF_ROW2 *row = &table->Table[i];
 		if (row->Type != IF_TYPE_ETHERNET_CSMACD || link_is_filter(row))
@@ -568,7 +569,8 @@ enum code network_listen(struct network_listener **listener, struct network *net
 	const int failed = made == NULL ? UV_ENOMEM : uv_async_init(loop, &made->wake, on_wake);
 	if (failed != 0) {
 		free(made);
-		return error_set(error, CODE_SYSTEM, "cannot watch the network: %s",
+		return error_set(error, CODE_SYSTEM,
+		                 "cannot watch for changes of network interfaces and addresses: %s",
 		                 uv_strerror(failed));
 	}
 	made->network = network;

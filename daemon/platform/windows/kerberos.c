@@ -21,13 +21,14 @@ enum code kerberos_use_keys(const uint8_t *keytab, size_t length, struct error *
 	(void)keytab;
 	(void)length;
 	return error_set(error, CODE_UNSUPPORTED,
-	                 "on Windows the account must be first in the keytab");
+	                 "on Windows the account to use must be the first entry in the keytab");
 }
 
 enum code kerberos_try_spn(const char *spn, const char *keytab, struct error *error)
 {
 	(void)spn;
-	return error_set(error, CODE_UNSUPPORTED, "%s: Windows uses no keytabs", keytab);
+	return error_set(error, CODE_UNSUPPORTED,
+	                 "cannot test keytab %s: Windows does not use keytabs", keytab);
 }
 
 static enum code take(const DS_NAME_RESULTW *result, char account[KERBEROS_NAME_BYTES],
@@ -45,7 +46,8 @@ static enum code take(const DS_NAME_RESULTW *result, char account[KERBEROS_NAME_
 		return error_set(error, CODE_INVALID,
 		                 "several accounts have this service principal name");
 	return error_set(error, CODE_SYSTEM,
-	                 "the domain controller cannot look up the name (status %lu)", status);
+	                 "the domain controller cannot look up the Kerberos principal (status %lu)",
+	                 status);
 }
 
 enum code kerberos_account_of(const char *name, char account[KERBEROS_NAME_BYTES],
@@ -65,7 +67,9 @@ enum code kerberos_account_of(const char *name, char account[KERBEROS_NAME_BYTES
 	DS_NAME_RESULTW *result = NULL;
 	HANDLE directory = NULL;
 	if (!library_load(&file, 1, functions, sizeof functions / sizeof *functions))
-		return error_set(error, CODE_SYSTEM, "this system lacks %s", file);
+		return error_set(error, CODE_SYSTEM,
+		                 "cannot look up Active Directory accounts: this system lacks %s",
+		                 file);
 	if (!text_to_wide(name, wide, KERBEROS_NAME_BYTES))
 		return error_set(error, CODE_TOO_LARGE, "the service principal name is too long");
 	DWORD failed = bind_to(NULL, NULL, &directory); /* binds to a global catalog server */
@@ -77,7 +81,8 @@ enum code kerberos_account_of(const char *name, char account[KERBEROS_NAME_BYTES
 		(void)unbind(&directory);
 	}
 	if (failed != ERROR_SUCCESS)
-		return error_set(error, CODE_SYSTEM, "cannot ask a domain controller: %s",
+		return error_set(error, CODE_SYSTEM,
+		                 "cannot query a domain controller for the account: %s",
 		                 text_reason(failed).text);
 	const enum code code = take(result, account, error);
 	release(result);

@@ -164,8 +164,8 @@ void wakeup_close(struct wakeup *wakeup)
 static enum code refuse(struct error *error)
 {
 	return error_set(error, CODE_UNSUPPORTED,
-	                 "processors of this host may sleep too deeply to wake up in time, unless "
-	                 "its power plan is \"High performance\"");
+	                 "this host's CPUs may sleep too deeply to wake the daemon in time, unless "
+	                 "the power plan is \"High performance\"");
 }
 
 enum code latency_hold(struct latency **latency, uv_loop_t *loop, struct error *error)

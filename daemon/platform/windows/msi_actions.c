@@ -411,7 +411,9 @@ static bool add_readers(struct setup *setup)
 	(void)NetLocalGroupAdd(NULL, 1, (BYTE *)&group, NULL);
 	const DWORD result = NetLocalGroupAddMembers(NULL, name, 3, (BYTE *)&member, 1);
 	report(setup, INSTALLMESSAGE_INFO,
-	       wide("joining the group failoverd-web: %s", text_reason(result).text).text);
+	       wide("result of adding the dashboard's account to the group failoverd-web: %s",
+	            text_reason(result).text)
+	           .text);
 	return true;
 }
 
@@ -489,7 +491,7 @@ static bool act(struct setup *setup, const char *name)
 	for (size_t i = 0; i < sizeof actions / sizeof *actions; i++)
 		if (strcmp(name, actions[i].name) == 0)
 			return actions[i].run(setup);
-	return refuse(setup, "the installer package names an unknown action");
+	return refuse(setup, "internal error: the MSI package requests an unknown custom action");
 }
 
 /* Terminates `text` at its first '|', and returns the text after it. */

@@ -45,9 +45,10 @@ static enum code pem_read(struct pem **pem, const char *path, struct error *erro
 	                           ? CODE_OK
 	                           : system_failure(error, GetLastError(), "cannot read %s", path);
 	(void)CloseHandle(file);
-	return length < FILE_BYTES
-	           ? code
-	           : error_set(error, CODE_TOO_LARGE, "%s has %d bytes or more", path, FILE_BYTES);
+	return length < FILE_BYTES ? code
+	                           : error_set(error, CODE_TOO_LARGE,
+	                                       "PEM file %s is too large: it has %d bytes or more",
+	                                       path, FILE_BYTES);
 }
 
 /* Decodes in place the next block whose first line ends in `begin`. The result is empty if there is
@@ -89,7 +90,7 @@ static enum code fill_store(const struct crypt32 *lib, struct pem *pem, const ch
 		if (!lib->add(store, X509_ASN_ENCODING, der.bytes, (DWORD)der.length,
 		              CERT_STORE_ADD_ALWAYS, NULL))
 			return system_failure(error, GetLastError(),
-			                      "cannot load a certificate of %s", path);
+			                      "cannot load a certificate from file %s", path);
 	return CODE_OK;
 }
 
@@ -101,7 +102,8 @@ enum code pem_load_certificates(struct crypt32 *lib, const char *path, HCERTSTOR
 
 	if (made == NULL)
 		return system_failure(error, GetLastError(),
-		                      "cannot make a certificate store for %s", path);
+		                      "cannot create a certificate store in memory for file %s",
+		                      path);
 	enum code code = pem_read(&pem, path, error);
 	if (code == CODE_OK)
 		code = fill_store(lib, pem, path, made, error);

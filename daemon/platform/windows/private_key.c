@@ -211,8 +211,9 @@ enum code private_key_check(struct crypt32 *lib, const CERT_CONTEXT *certificate
 		sodium_memzero(&blob, sizeof blob);
 	}
 	if (code == CODE_UNSUPPORTED)
-		(void)error_set(error, code,
-		                "this Windows cannot check keys of that algorithm or curve");
+		(void)error_set(
+		    error, code,
+		    "this version of Windows cannot check private keys of that algorithm or curve");
 	return crypt32_conclude(lib, code, error);
 }
 
@@ -346,5 +347,8 @@ enum code private_key_attach(struct crypt32 *lib, const CERT_CONTEXT *certificat
 	if (failure == 0)
 		return CODE_OK;
 	return crypt32_conclude(
-	    lib, system_failure(error, failure, "cannot put the key into a key store"), error);
+	    lib,
+	    system_failure(error, failure,
+	                   "cannot import the private key into a Windows key store"),
+	    error);
 }

@@ -67,7 +67,9 @@ enum code platform_open_standard(struct error *error)
 			made = _open("NUL", _O_RDWR | _O_BINARY);
 		if (made < 0 || (made != fd && _dup2(made, fd) != 0))
 			return error_set(error, CODE_SYSTEM,
-			                 "descriptor %d is closed, and NUL cannot be opened", fd);
+			                 "standard stream %d is closed, and the NUL device cannot "
+			                 "be opened in its place",
+			                 fd);
 		if (made != fd)
 			(void)_close(made);
 		revive(streams[fd], fd);
@@ -248,7 +250,8 @@ enum code platform_become(const char *program, char *const argv[], struct error 
 	(void)argv;
 	if (!arguments_installed_program(program, path) ||
 	    !text_from_wide(path, shown, sizeof shown))
-		return system_failure(error, GetLastError(), "%s: cannot find its path", program);
+		return system_failure(error, GetLastError(), "cannot find the path of program %s",
+		                      program);
 	if (!launch_pass_on(&launch) || !launch_process(&launch, &made)) {
 		const DWORD reason = GetLastError();
 		(void)system_failure(error, reason, "%s", shown);
@@ -258,8 +261,8 @@ enum code platform_become(const char *program, char *const argv[], struct error 
 		(void)SetConsoleCtrlHandler(leave_to_child, TRUE);
 	if (WaitForSingleObject(made.hProcess, INFINITE) != WAIT_OBJECT_0 ||
 	    !GetExitCodeProcess(made.hProcess, &code))
-		return system_failure(error, GetLastError(),
-		                      "%s: cannot wait for the program's result", shown);
+		return system_failure(error, GetLastError(), "cannot wait for program %s to exit",
+		                      shown);
 	exit((int)code);
 }
 
@@ -360,7 +363,7 @@ enum code platform_hold_processor(enum hold_rank rank, struct error *error)
 	if (SetPriorityClass(GetCurrentProcess(), HIGH_PRIORITY_CLASS))
 		return CODE_OK;
 	return error_set(error, CODE_DENIED,
-	                 "a busy host may delay the daemon (priority class: %s)",
+	                 "a busy host may delay the daemon (cannot raise its priority class: %s)",
 	                 text_reason(GetLastError()).text);
 }
 
@@ -375,7 +378,8 @@ enum code platform_choose_processors(uint64_t processors, struct error *error)
 {
 	if (SetThreadAffinityMask(GetCurrentThread(), (DWORD_PTR)processors) != 0)
 		return CODE_OK;
-	return error_set(error, CODE_INVALID, "the daemon may run on any processor (`cpus`: %s)",
+	return error_set(error, CODE_INVALID,
+	                 "the daemon may run on any processor (cannot apply `cpus`: %s)",
 	                 text_reason(GetLastError()).text);
 }
 

@@ -158,13 +158,15 @@ enum code platform_registry_walk(const char *path, struct registry_walk *walk, s
 	free(reader);
 	if (failed == ERROR_MORE_DATA)
 		return error_set(error, CODE_TOO_LARGE,
-		                 "%s has more than %d values and subkeys, %d levels or %d KiB: "
-		                 "compare a smaller key",
+		                 "registry key %s has more than %d values and subkeys, %d levels "
+		                 "or %d KiB: compare a smaller key",
 		                 path, REGISTRY_ENTRIES_MAX, REGISTRY_DEPTH_MAX,
 		                 REGISTRY_BYTES_MAX / 1024);
 	if (failed == ERROR_FILE_NOT_FOUND || failed == ERROR_KEY_DELETED)
-		return error_set(error, CODE_NOT_FOUND, "%s: there is no such value or key", path);
+		return error_set(error, CODE_NOT_FOUND,
+		                 "%s: there is no such value or key in the registry", path);
 	return failed == ERROR_SUCCESS
 	           ? CODE_OK
-	           : system_failure(error, (uint32_t)failed, "%s%s: cannot be read", path, subkey);
+	           : system_failure(error, (uint32_t)failed,
+	                            "%s%s: cannot be read from the registry", path, subkey);
 }

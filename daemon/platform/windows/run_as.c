@@ -121,7 +121,9 @@ enum code sandbox_run(const struct sandbox_call *call, int *exit_code, struct er
 {
 	(void)call;
 	(void)exit_code;
-	return error_set(text, CODE_UNSUPPORTED, "Windows services have no sandbox to query");
+	return error_set(
+	    text, CODE_UNSUPPORTED,
+	    "this check does not apply on Windows, where services do not run in a sandbox");
 }
 
 bool sandbox_is_outdated(void)

@@ -303,8 +303,9 @@ enum code service_links_ask(SC_HANDLE manager, const char *unit,
 	if (needs == NULL && GetLastError() == ERROR_INVALID_NAME)
 		return CODE_OK;
 	if (needs == NULL)
-		return error_set(error, CODE_SYSTEM, "%s: cannot read which services it needs: %s",
-		                 unit, text_reason(GetLastError()).text);
+		return error_set(error, CODE_SYSTEM,
+		                 "%s: cannot read which services it depends on: %s", unit,
+		                 text_reason(GetLastError()).text);
 	for (const wchar_t *at = needs; *at != L'\0'; at += wcslen(at) + 1)
 		report(sink, at, LINK_STARTS | LINK_STOPS_WITH);
 	free(needs);
@@ -341,9 +342,10 @@ static struct title title_of(const wchar_t *name)
 
 enum code service_order_denied(const wchar_t *name, struct error *error)
 {
-	return error_set(error, CODE_DENIED,
-	                 "%s: this user may neither start nor stop it: run failoverd as SYSTEM",
-	                 title_of(name).text);
+	return error_set(
+	    error, CODE_DENIED,
+	    "service %s: this user may neither start nor stop it: run failoverd as SYSTEM",
+	    title_of(name).text);
 }
 
 static enum code refuse(const wchar_t *name, const char *what, struct error *error)
@@ -353,9 +355,10 @@ static enum code refuse(const wchar_t *name, const char *what, struct error *err
 		return service_order_denied(name, error);
 	if (reason == ERROR_SERVICE_DISABLED)
 		return error_set(error, CODE_DENIED,
-		                 "%s: it is disabled: run failoverd service fix",
+		                 "%s: the service is disabled: run failoverd service fix",
 		                 title_of(name).text);
-	return system_failure(error, reason, "%s: cannot %s it", title_of(name).text, what);
+	return system_failure(error, reason, "%s: cannot %s the service", title_of(name).text,
+	                      what);
 }
 
 /* A service that is starting or stopping has the time of its wait hint to reach its next
@@ -548,9 +551,9 @@ enum code dependants_each(SC_HANDLE manager, const wchar_t *name, DWORD state,
 	if (failed == NO_ERROR)
 		count = dependants_of(table->rows, table->count, name, table->order);
 	else
-		code =
-		    error_set(error, CODE_SYSTEM, "%s: cannot list the services that need it: %s",
-		              title_of(name).text, text_reason(failed).text);
+		code = error_set(error, CODE_SYSTEM,
+		                 "%s: cannot list the services that depend on it: %s",
+		                 title_of(name).text, text_reason(failed).text);
 	for (size_t i = 0; i < count && code == CODE_OK; i++)
 		code = visit(manager, table->rows[table->order[i]].name, context, error);
 	for (size_t i = 0; i < DEPENDANTS_ROWS; i++)

@@ -113,7 +113,8 @@ static enum code fix_setting(SC_HANDLE manager, const wchar_t *name, size_t sett
 	if (handle != NULL)
 		CloseServiceHandle(handle);
 	if (!is_done)
-		return system_failure(error, reason, "%s: cannot change its settings", title);
+		return system_failure(error, reason, "%s: cannot change the service's settings",
+		                      title);
 	survey->changed(title, settings[setting].change);
 	return CODE_OK;
 }
@@ -128,7 +129,8 @@ static enum code survey_one(SC_HANDLE manager, const wchar_t *name, void *contex
 	(void)scm_unit_of(name, title);
 	SC_HANDLE handle = OpenServiceW(manager, name, SERVICE_QUERY_CONFIG);
 	if (handle == NULL || !read_settings(handle, is_set))
-		code = system_failure(error, GetLastError(), "%s: cannot read its settings", title);
+		code = system_failure(error, GetLastError(),
+		                      "%s: cannot read the service's settings", title);
 	if (handle != NULL)
 		CloseServiceHandle(handle);
 	const bool matters = !survey->is_dependant || !is_set[IS_DISABLED];
@@ -166,8 +168,8 @@ static enum code survey_all(SC_HANDLE manager, const wchar_t *name, struct surve
 static void note_silence(struct service *service)
 {
 	const DWORD reason = GetLastError();
-	(void)system_failure(&service->doubt, reason, "%s: cannot ask the service control manager",
-	                     service->name);
+	(void)system_failure(&service->doubt, reason,
+	                     "%s: cannot query the service control manager", service->name);
 }
 
 static void describe(SC_HANDLE manager, const wchar_t *name, SC_HANDLE handle,
@@ -364,7 +366,7 @@ void services_remedy(enum service_fault fault, const char *name, char out[SERVIC
 	else if (fault == SERVICE_FAULT_SILENT)
 		remedy = "run this as an administrator";
 	else if (fault == SERVICE_FAULT_LEFT)
-		remedy = "add it to the role, or set its startup type to Automatic";
+		remedy = "add that service to the role, or set its startup type to Automatic";
 	else if (fault == SERVICE_FAULT_USER)
 		remedy =
 		    "by default only administrators may start a service: remove the key `user`";
@@ -385,7 +387,7 @@ enum code services_fix(const char *name, void (*changed)(const char *service, co
 	    OpenSCManagerW(NULL, NULL, SC_MANAGER_CONNECT | SC_MANAGER_ENUMERATE_SERVICE);
 	if (manager == NULL)
 		return system_failure(error, GetLastError(),
-		                      "cannot ask the service control manager");
+		                      "cannot connect to the service control manager");
 	const enum code code = survey_all(manager, wide, &survey, error);
 	CloseServiceHandle(manager);
 	return code;
@@ -411,14 +413,15 @@ enum code services_plan(const char *name,
 	struct survey survey = {.planned = found, .context = context};
 	wchar_t wide[SCM_NAME_UNITS];
 	if (iis_is_unit(name) || !scm_name_of(name, wide))
-		return error_set(
-		    error, CODE_UNSUPPORTED,
-		    "%s is not a Windows service; for IIS, write the role into the file", name);
+		return error_set(error, CODE_UNSUPPORTED,
+		                 "%s is not a Windows service; for IIS, add the role to the "
+		                 "configuration file by hand",
+		                 name);
 	SC_HANDLE manager =
 	    OpenSCManagerW(NULL, NULL, SC_MANAGER_CONNECT | SC_MANAGER_ENUMERATE_SERVICE);
 	if (manager == NULL)
 		return system_failure(error, GetLastError(),
-		                      "cannot ask the service control manager");
+		                      "cannot connect to the service control manager");
 	enum code code = survey_all(manager, wide, &survey, error);
 	if (code == CODE_OK)
 		code = dependants_each(manager, wide, SERVICE_ACTIVE, plan_stop, &survey, error);
@@ -491,7 +494,9 @@ enum code platform_service_account(const char *service, uint8_t *bytes, size_t s
 		return explain((LSTATUS)failed, service, error);
 	wchar_t *account = found.config.lpServiceStartName;
 	if (account == NULL || !text_from_wide(_wcslwr(account), (char *)bytes, size))
-		return error_set(error, CODE_SYSTEM, "%s: the service has no account", service);
+		return error_set(error, CODE_SYSTEM,
+		                 "%s: cannot determine the account that the service runs as",
+		                 service);
 	*length = strlen((char *)bytes);
 	return CODE_OK;
 }
@@ -529,7 +534,7 @@ enum code platform_file_version(const char *path, uint32_t version[FILE_VERSION_
 		const DWORD reason = size > 0 && info == NULL ? ERROR_OUTOFMEMORY : GetLastError();
 		free(info);
 		return error_set(error, system_is_shortage(reason) ? CODE_SYSTEM : CODE_INVALID,
-		                 "%s: cannot read a version resource: %s", path,
+		                 "%s: cannot read the file's version information: %s", path,
 		                 text_reason(reason).text);
 	}
 	const bool is_read =
@@ -538,7 +543,8 @@ enum code platform_file_version(const char *path, uint32_t version[FILE_VERSION_
 		memcpy(version, (char *)found + offsetof(VS_FIXEDFILEINFO, dwFileVersionMS),
 		       FILE_VERSION_WORDS * sizeof *version);
 	free(info);
-	return is_read ? CODE_OK
-	               : error_set(error, CODE_INVALID, "%s: its version resource has no numbers",
-	                           path);
+	return is_read
+	           ? CODE_OK
+	           : error_set(error, CODE_INVALID,
+	                       "%s: the file's version information has no version number", path);
 }

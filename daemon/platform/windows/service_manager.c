@@ -90,7 +90,7 @@ enum code service_manager_open(struct service_manager **manager, const char *nam
 		return reason == ERROR_INVALID_NAME
 		           ? error_set(error, CODE_INVALID, "%s: invalid service name", name)
 		           : error_set(error, CODE_SYSTEM,
-		                       "%s: cannot ask the service control manager: %s", name,
+		                       "%s: cannot query the service control manager: %s", name,
 		                       text_reason(reason).text);
 	}
 	if (iis_is_unit(name) || !scm_unit_of(made->name, made->unit))
@@ -126,7 +126,7 @@ static const struct {
     {SERVICE_RUNNING, SERVICE_UP, "running", false},
     {SERVICE_PAUSED, SERVICE_FROZEN, "paused", true},
     {SERVICE_PAUSE_PENDING, SERVICE_FROZEN, "pausing", true},
-    {SERVICE_CONTINUE_PENDING, SERVICE_STARTING, "continuing after a pause", true},
+    {SERVICE_CONTINUE_PENDING, SERVICE_STARTING, "resuming after a pause", true},
     {SERVICE_START_PENDING, SERVICE_STARTING, "starting", false},
     {SERVICE_STOP_PENDING, SERVICE_STOPPING, "stopping", false},
     {SERVICE_STOPPED, SERVICE_DOWN, "stopped", false},
@@ -152,7 +152,7 @@ static void judge_process(const SERVICE_STATUS_PROCESS *status, struct service_v
 		return;
 	view->state = view->state == SERVICE_STOPPING ? SERVICE_DOWN : SERVICE_FAILED;
 	view->is_paused = false;
-	(void)snprintf(view->text, sizeof view->text, "stopped: its process has ended");
+	(void)snprintf(view->text, sizeof view->text, "stopped: the service's process has exited");
 }
 
 /* A job that cannot be examined matters only once the main process has ended. */
@@ -167,7 +167,7 @@ static enum code search_processes(const struct service_manager *manager,
 	if (GetLastError() == NO_ERROR)
 		return CODE_OK;
 	return system_failure(error, GetLastError(),
-	                      "%s: cannot find out whether its job object still has processes",
+	                      "%s: cannot find out whether the service still has processes",
 	                      manager->unit);
 }
 
@@ -251,7 +251,8 @@ enum code service_query(struct service_manager *manager, struct service_view *vi
 	}
 	if (manager->service == NULL || !scm_query(manager->service, &status))
 		return system_failure(error, GetLastError(),
-		                      "%s: cannot ask the service control manager", manager->unit);
+		                      "%s: cannot query the service control manager",
+		                      manager->unit);
 	for (size_t i = 0; i < sizeof states / sizeof *states; i++)
 		if (states[i].state == status.dwCurrentState) {
 			view->state = states[i].meaning;

@@ -125,7 +125,8 @@ enum code services_save(const char *name, struct service_saved *saved, struct er
 	    open_service(&opened, name, SERVICE_QUERY_CONFIG | SERVICE_QUERY_STATUS, error);
 
 	if (code == CODE_OK && !read_settings(opened.service, &settings, &runs))
-		code = system_failure(error, GetLastError(), "%s: cannot read its settings", name);
+		code = system_failure(error, GetLastError(),
+		                      "%s: cannot read the service's settings", name);
 	close_service(&opened);
 	memset(saved, 0, sizeof *saved);
 	(void)snprintf(saved->name, sizeof saved->name, "%s", name);
@@ -219,18 +220,20 @@ enum code services_restore(const struct service_saved *saved, struct error *erro
 
 	memcpy(&settings, saved->opaque, sizeof settings);
 	if (saved->name[sizeof saved->name - 1] != '\0' || !move_pointers(&settings))
-		return error_set(error, CODE_DAMAGED,
-		                 "the saved settings of a service are damaged");
+		return error_set(
+		    error, CODE_DAMAGED,
+		    "cannot restore a service's settings: the saved settings are damaged");
 	enum code code =
 	    open_service(&opened, saved->name, SERVICE_CHANGE_CONFIG | SERVICE_START, error);
 	if (code == CODE_OK) {
 		if (saved->runs && !StartServiceW(opened.service, 0, NULL) &&
 		    GetLastError() != ERROR_SERVICE_ALREADY_RUNNING)
-			code = system_failure(error, GetLastError(), "%s: cannot start it again",
-			                      saved->name);
+			code = system_failure(error, GetLastError(),
+			                      "%s: cannot start the service again", saved->name);
 		const DWORD failed = write_settings(opened.service, &settings);
 		if (failed != NO_ERROR)
-			code = system_failure(error, failed, "%s: cannot restore its settings",
+			code = system_failure(error, failed,
+			                      "%s: cannot restore the service's original settings",
 			                      saved->name);
 	}
 	close_service(&opened);

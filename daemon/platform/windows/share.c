@@ -94,10 +94,12 @@ enum code platform_share_log_in(const char *login, const char *password_file, st
 	sodium_memzero(password, sizeof password);
 	sodium_memzero(wide_password, sizeof wide_password);
 	if (!is_text)
-		return system_failure(error, reason, "%s: save the file as UTF-8", password_file);
+		return system_failure(error, reason,
+		                      "cannot decode password file %s: save the file as UTF-8",
+		                      password_file);
 	return reason == ERROR_SUCCESS
 	           ? CODE_OK
-	           : system_failure(error, reason, "cannot log in as %s", login);
+	           : system_failure(error, reason, "cannot log in to the file share as %s", login);
 }
 
 static bool is_refused_login(DWORD reason)
@@ -140,7 +142,7 @@ enum code platform_share_enter(const char *path, struct error *error)
 	return is_refused_login(reason)
 	           ? error_set(error, CODE_DENIED, "%s: the server refuses the login: %s", path,
 	                       text_reason(reason).text)
-	           : system_failure(error, reason, "%s: the directory cannot be entered", path);
+	           : system_failure(error, reason, "%s: cannot enter the witness directory", path);
 }
 
 /* Changes to the system directory, because "/" would be the root of the share. */
@@ -272,7 +274,8 @@ static enum code check_account(struct error *error)
 	const enum code code = platform_service_account("failoverd", (uint8_t *)account,
 	                                                sizeof account - 1, &length, error);
 	if (code == CODE_OK && strcmp(account, "localsystem") != 0)
-		return error_set(error, CODE_UNSUPPORTED, "the service runs as %s", account);
+		return error_set(error, CODE_UNSUPPORTED,
+		                 "the failoverd service runs as %s, not as LocalSystem", account);
 	return code == CODE_NOT_FOUND ? CODE_OK : code;
 }
 
@@ -282,7 +285,8 @@ enum code platform_rerun_as_service(int *exit_code, struct error *error)
 	if (check_account(error) != CODE_OK)
 		return error->code;
 	if (!make_line(line))
-		return error_set(error, CODE_TOO_LARGE, "the command is too long");
+		return error_set(error, CODE_TOO_LARGE,
+		                 "the command line is too long for a temporary service");
 	(void)text_format(name, WORD_UNITS, L"failoverd-trial-%lu", GetCurrentProcessId());
 	SC_HANDLE manager = OpenSCManagerW(NULL, NULL, SC_MANAGER_CREATE_SERVICE);
 	SC_HANDLE service =
@@ -298,7 +302,8 @@ enum code platform_rerun_as_service(int *exit_code, struct error *error)
 		CloseServiceHandle(manager);
 	return reason == ERROR_SUCCESS
 	           ? CODE_OK
-	           : system_failure(error, reason, "cannot run a temporary service");
+	           : system_failure(error, reason,
+	                            "cannot run the test in a temporary Windows service");
 }
 
 /* The part that runs in the temporary service. */

@@ -147,10 +147,10 @@ enum code platform_udp_open(uv_udp_t *udp, struct guard_channel *guard,
 	(void)closesocket(made);
 	if (not_released != NO_ERROR && (reason == WSAEADDRINUSE || reason == WSAEACCES))
 		return system_failure(error, not_released,
-		                      "cannot take over UDP port %u of %s from the guard", port,
-		                      address_string(address).text);
+		                      "cannot take over UDP port %u of %s from the guard process",
+		                      port, address_string(address).text);
 	return reason != 0 ? socket_bind_error(address, port, reason, error)
-	                   : error_set(error, CODE_SYSTEM, "cannot listen for datagrams: %s",
+	                   : error_set(error, CODE_SYSTEM, "cannot listen on the UDP socket: %s",
 	                               uv_strerror(failed));
 }
 
@@ -178,7 +178,8 @@ int platform_udp_receive(const uv_udp_t *udp, void *bytes, size_t size,
 enum code platform_reserve_port(uint16_t port, struct error *error)
 {
 	(void)port;
-	return error_set(error, CODE_UNSUPPORTED, "only systemd can keep a port reserved");
+	return error_set(error, CODE_UNSUPPORTED,
+	                 "a port cannot be kept reserved on Windows: that needs systemd");
 }
 
 static enum code refuse(struct error *error)
@@ -359,17 +360,19 @@ enum code platform_access_listen(struct access *access, uv_pipe_t *pipe, const c
 	char name[PIPE_NAME_CHARACTERS];
 	wchar_t wide[PIPE_NAME_CHARACTERS];
 	if (!pipe_name(path, name, wide))
-		return error_set(error, CODE_TOO_LARGE,
-		                 "%s: too long for a named pipe: choose a shorter --run-dir", path);
+		return error_set(
+		    error, CODE_TOO_LARGE,
+		    "%s: the path is too long for a named pipe: choose a shorter --run-dir", path);
 	int failed = uv_pipe_bind(pipe, name);
 	if (failed == UV_EADDRINUSE)
-		return error_set(error, CODE_DENIED, "%s: another process has this named pipe",
-		                 name);
+		return error_set(error, CODE_DENIED,
+		                 "cannot listen on %s: another process has this named pipe", name);
 	DWORD refused = failed == 0 ? set_rights(access, pipe) : ERROR_SUCCESS;
 	if (failed == 0 && refused == ERROR_SUCCESS)
 		refused = set_anchor(access, wide);
 	if (refused != ERROR_SUCCESS)
-		return system_failure(error, refused, "%s: cannot set its permissions", name);
+		return system_failure(error, refused,
+		                      "%s: cannot set the permissions of this named pipe", name);
 	if (failed == 0)
 		failed = uv_listen((uv_stream_t *)pipe, LISTEN_BACKLOG, connected);
 	return failed == 0

@@ -148,8 +148,8 @@ static enum code join_for_batch(const char *const *words, struct arguments *argu
 	for (size_t i = 0; words[i] != NULL; i++) {
 		if (words[i][strcspn(words[i], NOT_FOR_BATCH)] != '\0')
 			return error_set(error, CODE_INVALID,
-			                 "%s: a batch file cannot be passed the word '%s': it has "
-			                 "a quotation mark, a percent sign or a line break",
+			                 "%s: a batch file cannot be passed the argument '%s': it "
+			                 "has a quotation mark, a percent sign or a line break",
 			                 words[0], words[i]);
 		if (!text_to_wide(words[i], word, CONFIG_LINE_BYTES))
 			return error_set(error, CODE_INVALID, "%s: not UTF-8", words[0]);
@@ -158,9 +158,10 @@ static enum code join_for_batch(const char *const *words, struct arguments *argu
 		add(&line, L'"', 1);
 	}
 	add(&line, L'"', 1);
-	return finish(&line) ? CODE_OK
-	                     : error_set(error, CODE_TOO_LARGE, "%s: too many words in the command",
-	                                 words[0]);
+	return finish(&line)
+	           ? CODE_OK
+	           : error_set(error, CODE_TOO_LARGE,
+	                       "%s: the command line is too long for a batch file", words[0]);
 }
 
 /* Programs such as cmd.exe take a slash for an option even in their own path. */
@@ -188,13 +189,14 @@ enum code arguments_of(const struct command *command, struct arguments *argument
 	                              : text_to_wide(words[0], arguments->program, TEXT_PATH_UNITS);
 	if (is_self && !is_found)
 		return system_failure(error, GetLastError(),
-		                      "cannot find the file of this program");
+		                      "cannot find the path of the running failoverd executable");
 	if (is_found && is_batch(words[0]))
 		return join_for_batch(words, arguments, error);
 	if (is_found && (has_ending(words[0], ".ps1") ? join_for_powershell(words, arguments)
 	                                              : arguments_join(words, arguments->line)))
 		return CODE_OK;
-	return error_set(error, CODE_INVALID, "%s: not UTF-8, or too long", words[0]);
+	return error_set(error, CODE_INVALID, "%s: the command line is not UTF-8, or is too long",
+	                 words[0]);
 }
 
 /* The environment. */

@@ -120,8 +120,8 @@ static enum code shake_hands(struct handshake *shake, struct error *error)
 				return fail_handshake((DWORD)WSAGetLastError(), error);
 			if (got <= 0)
 				return error_set(error, CODE_SYSTEM,
-				                 "the server has ended the TLS handshake: check "
-				                 "that this port speaks TLS");
+				                 "the server closed the connection during the TLS "
+				                 "handshake: check that this port speaks TLS");
 			shake->length += (ULONG)got;
 		}
 		status = step(shake);
@@ -141,7 +141,8 @@ static enum code read_certificate(struct handshake *shake, const char *name,
 	const SECURITY_STATUS status = shake->sspi->QueryContextAttributesW(
 	    &shake->context, SECPKG_ATTR_REMOTE_CERT_CONTEXT, &certificate);
 	if (status != SEC_E_OK || certificate == NULL)
-		return error_set(error, CODE_UNSUPPORTED, "Windows returned no certificate: %s",
+		return error_set(error, CODE_UNSUPPORTED,
+		                 "Windows did not return the server's certificate: %s",
 		                 text_reason((DWORD)status).text);
 	validity->begin_s = crypt32_time_ms(certificate->pCertInfo->NotBefore) / 1000;
 	validity->end_s = crypt32_time_ms(certificate->pCertInfo->NotAfter) / 1000;

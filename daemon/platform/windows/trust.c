@@ -151,7 +151,8 @@ enum code trust_check_chain(const struct crypt32 *lib, const CERT_CONTEXT *certi
 	enum code code = CODE_OK;
 
 	if (authorities != NULL && !create_engine(lib, authorities, &engine))
-		return system_failure(error, GetLastError(), "cannot use the authorities of `ca`");
+		return system_failure(error, GetLastError(),
+		                      "cannot use the CA certificates in the file that `ca` names");
 	/* The certificate's own store holds the other certificates that the server sent. */
 	if (lib->chain(engine, certificate, NULL, certificate->hCertStore, &wishes, 0, NULL,
 	               &chain)) {

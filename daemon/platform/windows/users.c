@@ -286,8 +286,9 @@ enum code account_check_owner(const char *path, struct error *error)
 	    account_is_of_service(account_sid(&owner)))
 		return code;
 	return error_set(error, CODE_DENIED,
-	                 "%s belongs to %s, who could run programs as the service: remove it", path,
-	                 account_name_of(account_sid(&owner)).text);
+	                 "%s belongs to the untrusted account %s, which could use it to run "
+	                 "programs as the service: remove it",
+	                 path, account_name_of(account_sid(&owner)).text);
 }
 
 /* On Windows, administrators can do whatever the owner of a directory can, so only another owner

@@ -100,8 +100,9 @@ enum code platform_write_before_reboot(const char *path, const char *text, struc
 	DWORD failed = ERROR_SUCCESS;
 	if (words == NULL || !text_to_wide(path, words->path, TEXT_PATH_UNITS)) {
 		free(words);
-		return error_set(error, CODE_SYSTEM, "%s: out of memory, or not a valid path",
-		                 path);
+		return error_set(
+		    error, CODE_SYSTEM,
+		    "cannot write %s before the reboot: out of memory, or not a valid path", path);
 	}
 	(void)snprintf(words->text, sizeof words->text, "%s", text);
 	HANDLE thread = CreateThread(NULL, 0, write_words, words, 0, NULL);
@@ -162,9 +163,10 @@ enum code platform_reboot_now(struct error *error)
 		(void)WaitForSingleObject(thread, PLATFORM_REBOOT_MS);
 	const NTSTATUS status = stop_system();
 	if (unprivileged != ERROR_SUCCESS && unprivileged != ERROR_PRIVILEGE_NOT_HELD)
-		return error_set(error, CODE_SYSTEM,
-		                 "this host cannot be rebooted: cannot enable the privilege: %s",
-		                 text_reason(unprivileged).text);
+		return error_set(
+		    error, CODE_SYSTEM,
+		    "this host cannot be rebooted: cannot enable the shutdown privilege: %s",
+		    text_reason(unprivileged).text);
 	if (status == PRIVILEGE_NOT_HELD)
 		return error_set(error, CODE_DENIED,
 		                 "this host cannot be rebooted: the daemon lacks the user right "

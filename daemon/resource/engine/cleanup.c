@@ -51,7 +51,7 @@ static enum code unknown_open(struct resource *resource, struct error *error)
 	(void)error;
 	resource->may_run = resource->is_stop_final = true;
 	(void)snprintf(resource->detail, DETAIL_BYTES,
-	               "stop it by hand, then run `failoverd clear` for its role");
+	               "stop the resource by hand, then run `failoverd clear` for its role");
 	return CODE_OK;
 }
 
@@ -86,7 +86,8 @@ static void unknown_clear(struct resource *resource)
 	const struct resource_context *context = resource->context;
 	const char *name = resource->config->name;
 	log_write(context->log, LEVEL_WARNING,
-	          "resource %s: counts as down: cleared by an operator", name);
+	          "resource %s: now counts as down, because an operator ran `failoverd clear`",
+	          name);
 	for (enum ledger_kind kind = 0; context->memory != NULL && kind <= LEDGER_ROUTE; kind++)
 		ledger_drop(context->memory, kind, name);
 	run_record_remove(context->run_dir, unknown_parts->what, name);
@@ -231,8 +232,8 @@ static enum code clean_unknown(const struct cleaning *cleaning, const char *name
 {
 	if (is_of_this_boot(cleaning, record))
 		return error_set(error, CODE_DAMAGED,
-		                 "%s/%s: this version cannot read this record; stop resource %s on "
-		                 "this host by hand, then delete the file",
+		                 "%s/%s: this version of failoverd cannot read this run record; "
+		                 "stop resource %s on this host by hand, then delete the file",
 		                 cleaning->context.run_dir, name, record->resource);
 	file_remove_in(cleaning->context.run_dir, name);
 	return CODE_OK;
@@ -434,7 +435,8 @@ static enum code sift_record(void *context, const char *name, const struct run_r
 	const struct resource_part *part = clean_part_of(name, record);
 	struct error why;
 	if (part == NULL && is_of_this_boot(cleaning, record))
-		error_set(&why, CODE_DAMAGED, "this version does not know the record %s", name);
+		error_set(&why, CODE_DAMAGED,
+		          "this version of failoverd does not understand the run record %s", name);
 	else if (part == NULL || !may_be_forged(cleaning, part, record, &why))
 		return CODE_OK;
 	return unknown_record(cleaning->asked, &cleaning->context, name, record->resource,
@@ -446,7 +448,7 @@ static enum code sift_damaged(void *context, const char *name, const char *resou
 {
 	const struct cleaning *cleaning = context;
 	char why[LINE_BYTES];
-	snprintf(why, sizeof why, "the record %s is damaged", name);
+	snprintf(why, sizeof why, "the run record %s is damaged", name);
 	return unknown_record(cleaning->asked, &cleaning->context, name, resource, NULL, why,
 	                      error);
 }

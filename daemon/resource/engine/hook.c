@@ -172,14 +172,14 @@ enum code pending_hooks_open(struct pending_hooks **pending_hooks,
 	made->count = setup->role_count;
 	for (uint8_t r = 0; r < made->count; r++)
 		memcpy(made->entries[r].name, setup->roles[r].name, NAME_BYTES);
-	const struct writer_settings file = {.loop = context->loop,
-	                                     .log = context->log,
-	                                     .topic = "hooks",
-	                                     .consequence =
-	                                         "a reboot may lose or repeat after-stop hooks",
-	                                     .context = made,
-	                                     .encode = encode_pending,
-	                                     .written = file_written};
+	const struct writer_settings file = {
+	    .loop = context->loop,
+	    .log = context->log,
+	    .topic = "hooks",
+	    .consequence = "after a reboot, an after-stop hook may be skipped or run twice",
+	    .context = made,
+	    .encode = encode_pending,
+	    .written = file_written};
 	enum code code = writer_open(&made->writer, state_dir, "hooks", &file, error);
 	if (code == CODE_OK)
 		code = read_file(made, error);
@@ -287,8 +287,10 @@ static void after_stop_succeeded(struct hook *hook)
 	set_pending(hook, (struct pending_hook){0});
 	if (!has_failed(hook))
 		return;
-	log_write(hook->options.context->log, LEVEL_INFO, "%s: hook after-stop has succeeded",
-	          hook->resource.role);
+	log_write(
+	    hook->options.context->log, LEVEL_INFO,
+	    "%s: hook after-stop has succeeded, and no longer keeps the role from starting here",
+	    hook->resource.role);
 	hook->failure[0] = '\0';
 	hook->options.fitness(hook->options.owner);
 }
@@ -418,8 +420,8 @@ static void begin(struct hook *hook)
 		if (is_too_early(hook))
 			return;
 		log_write(hook->options.context->log, LEVEL_WARNING,
-		          "%s: the disk is slow: starting although a power cut may lose the "
-		          "pending after-stop hook",
+		          "%s: the disk is slow: starting the role before its pending after-stop "
+		          "hook is saved, so a power cut may skip that hook",
 		          hook->resource.role);
 	}
 	/* Write the hand-over record before the hook runs. After a crash, an older entry there

@@ -118,14 +118,14 @@ static const char *explain_stop(const struct runner *runner, uint8_t r, uint16_t
 		const char *reason, *words, *name;
 	} stops[] = {
 	    {!role_is_active(runner, r), "release", "the release of ", role_name(runner, r)},
-	    {edited != NO_INSTANCE, "edit", "a reload that changes ",
+	    {edited != NO_INSTANCE, "edit", "a configuration reload that changes ",
 	     edited != NO_INSTANCE ? name_at(runner, edited) : ""},
 	    {(instance->roles & role->leaders) != 0 && instance->now.is_restarting, "leader",
 	     "a restart of ", role_name(runner, leader)},
 	    {instance_sets_meet(&role->awaited, &role->awaited), "restart", "a restart of ",
 	     role_name(runner, r)},
 	    {instance->roles != UINT64_C(1) << r && instance->now.is_restarting, "shared",
-	     "a restart in another role", ""},
+	     "a restart in another role that shares it", ""},
 	    {true, "reload", "a reload or a restart of the daemon", ""},
 	};
 	size_t i = 0;
@@ -174,7 +174,7 @@ void journal_track_outage(struct runner *runner, uint8_t r)
 	    runner_missing(runner, r) == NULL) {
 		const bool is_adopted = role->service == SERVICE_ADOPTED;
 		snprintf(text, sizeof text, "%s: %s", role_name(runner, r),
-		         is_adopted ? "all its resources are up" : "up again");
+		         is_adopted ? "all resources of the role are up" : "up again");
 		if (role->service != SERVICE_STARTING)
 			record(runner, r,
 			       (struct resource_change){.kind = CHANGE_RESTORED,
@@ -276,9 +276,11 @@ static enum log_level add_consequence(const struct runner *runner, struct resour
 		text_append(text, MESSAGE_BYTES, "role %s fails on this node",
 		            role_name(runner, r));
 	} else if (is_final && !roles_have(instance->roles, r)) {
-		text_append(text, MESSAGE_BYTES, "no restarts left, retrying later");
+		text_append(text, MESSAGE_BYTES,
+		            "no restarts left, trying to start it again later");
 	} else if (is_final) {
-		text_append(text, MESSAGE_BYTES, "no restarts left, role %s continues without it",
+		text_append(text, MESSAGE_BYTES,
+		            "no restarts left, role %s continues without this resource",
 		            role_name(runner, r));
 	} else {
 		text_append(text, MESSAGE_BYTES, "restart %u, %u allowed",
@@ -324,9 +326,9 @@ static void log_ignored(struct runner *runner, const struct reconcile_action *ac
 		                   role_at(runner, r)->maintenance_until))
 			scope = role_name(runner, r);
 	log_write(runner->context.log, LEVEL_WARNING,
-	          "resource %s: %s; ignored until the maintenance of %s %s ends", name,
-	          runner->resources[action->instance]->detail, scope == name ? "resource" : "role",
-	          scope);
+	          "resource %s: %s; this failure is ignored until the maintenance of %s %s ends",
+	          name, runner->resources[action->instance]->detail,
+	          scope == name ? "resource" : "role", scope);
 }
 
 static void log_stop(struct runner *runner, const struct reconcile_action *action)
@@ -337,7 +339,7 @@ static void log_stop(struct runner *runner, const struct reconcile_action *actio
 	const uint16_t cause = find_cause(runner, &instance->restarts_with);
 	if (cause != NO_INSTANCE)
 		log_write(runner->context.log, LEVEL_INFO,
-		          "resource %s: stopping it while %s restarts",
+		          "resource %s: stopping it while resource %s restarts",
 		          name_at(runner, action->instance), name_at(runner, cause));
 }
 
@@ -365,7 +367,8 @@ static void log_stuck(struct runner *runner, const struct reconcile_action *acti
 
 static void log_retry(struct runner *runner, const struct reconcile_action *action)
 {
-	log_write(runner->context.log, LEVEL_INFO, "resource %s: retrying on request",
+	log_write(runner->context.log, LEVEL_INFO,
+	          "resource %s: trying to start it again, at an operator's request",
 	          name_at(runner, action->instance));
 }
 
@@ -447,7 +450,8 @@ void journal_fitness(const struct runner *runner, const struct resource *resourc
 	for (uint8_t r = 0; !resource->is_fit && r < runner->table.instances.role_count; r++) {
 		if (!roles_have(roles, r))
 			continue;
-		snprintf(text, sizeof text, "resource %s: %s; on this node role %s runs without it",
+		snprintf(text, sizeof text,
+		         "resource %s: %s; on this node role %s runs without this resource",
 		         resource->config->name, resource->unfit_why, role_name(runner, r));
 		log_write(runner->context.log, LEVEL_WARNING, "%s", text);
 		if (role_is_active(runner, r))

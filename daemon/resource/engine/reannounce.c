@@ -55,7 +55,7 @@ static void log_pause(struct reannounce *reannounce, struct instant now, struct 
 	}
 	if (reannounce->unlogged > 0)
 		(void)snprintf(others, sizeof others,
-		               "; %" PRIu64 " more since the last such message",
+		               "; %" PRIu64 " more pauses since the last such message",
 		               reannounce->unlogged);
 	span_text(reannounce->settings.setup->timing.lease, promised);
 	log_write(reannounce->settings.log, LEVEL_WARNING,
@@ -110,8 +110,8 @@ static void announce(struct reannounce *reannounce, struct runner *runner, uint8
 {
 	static const char *const reasons[] = {
 	    [SENSE_NOTHING] = "",
-	    [SENSE_PAUSE] = "this node was paused",
-	    [SENSE_RETURN] = "a member is reachable again",
+	    [SENSE_PAUSE] = "this host was paused or stalled",
+	    [SENSE_RETURN] = "a cluster member is reachable again",
 	};
 	unsigned count;
 
@@ -121,7 +121,8 @@ static void announce(struct reannounce *reannounce, struct runner *runner, uint8
 	if (count == 0)
 		return;
 	reannounce->announced++;
-	log_write(reannounce->settings.log, LEVEL_INFO, "%s: %s: announcing its addresses again",
+	log_write(reannounce->settings.log, LEVEL_INFO,
+	          "%s: %s: announcing the role's IP addresses again",
 	          reannounce->settings.setup->roles[role].name, reasons[why]);
 }
 

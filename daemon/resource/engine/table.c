@@ -160,9 +160,10 @@ enum code records_add(struct run_records *records, const struct run_record *reco
                       const struct resource_part *part, uint8_t role, struct error *error)
 {
 	if (records->count == INSTANCES_MAX - CONFIG_RESOURCES_MAX)
-		return error_set(error, CODE_TOO_LARGE,
-		                 "the run directory has records of more than %u resources",
-		                 records->count);
+		return error_set(
+		    error, CODE_TOO_LARGE,
+		    "too many resources: the run directory has records of more than %u",
+		    records->count);
 	struct record_entry *all = realloc(records->all, (records->count + 1U) * sizeof *all);
 	if (all == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");

@@ -121,8 +121,9 @@ static enum code run_dig(const struct dns_name *name, const struct dns_server *s
 	if (code != CODE_OK)
 		return code;
 	if (key != NULL && strstr(output, "Couldn't read key") != NULL)
-		return error_set(error, CODE_INVALID,
-		                 "tsig_key %s is not a key as tsig-keygen prints it", key);
+		return error_set(
+		    error, CODE_INVALID,
+		    "tsig_key %s is not a key file in the format that tsig-keygen prints", key);
 	text_append(outputs, TOOL_OUTPUT_BYTES, "%s\n", output);
 	return CODE_OK;
 }
@@ -238,7 +239,7 @@ static enum record_state visit(const struct dns_name *name, const struct dns_ser
 		return WRONG;
 	const bool was_right = dns_records_equal(&attempt.before, &wanted);
 	dns_records_text(&attempt.before, was);
-	(void)error_set(said, CODE_OK, "%s points to %s at %s", name->record, was, text);
+	(void)error_set(said, CODE_OK, "%s points to %s at server %s", name->record, was, text);
 	if (updating == NEVER || (updating == IF_WRONG && was_right))
 		return was_right ? RIGHT : WRONG;
 	if (update(name, server, &wanted, &attempt, said) != CODE_OK ||
@@ -246,14 +247,15 @@ static enum record_state visit(const struct dns_name *name, const struct dns_ser
 		return WRONG;
 	dns_records_text(&attempt.after, is);
 	if (!dns_records_equal(&attempt.after, &wanted)) {
-		(void)error_set(said, CODE_DENIED, "name server %s: %s; %s points to %s", text,
+		(void)error_set(said, CODE_DENIED,
+		                "name server %s: %s; after the update %s points to %s", text,
 		                attempt.why, name->record, is);
 		return WRONG;
 	}
 	if (was_right)
 		return attempt.is_accepted ? RIGHT : DOUBTFUL;
-	(void)error_set(said, CODE_OK, "%s points to %s; previously to %s at %s", name->record, is,
-	                was, text);
+	(void)error_set(said, CODE_OK, "%s now points to %s; previously to %s at server %s",
+	                name->record, is, was, text);
 	return CORRECTED;
 }
 
@@ -329,14 +331,15 @@ bool dns_try(const struct dns_name *name)
 		if (answer != NULL)
 			*answer = '\0';
 		dns_update_explain(reply.output, why);
-		(void)printf("%s cannot update %s at %s: %s\n", who, name->record, server, why);
+		(void)printf("%s cannot update %s at server %s: %s\n", who, name->record, server,
+		             why);
 		return false;
 	}
 	if (found.count == 0 && is_computer(reply.account)) {
 		(void)printf("%s %s\n", name->record, DNS_FIRST_OWNS);
 		return false;
 	}
-	(void)printf("%s accepts a trial update of %s from %s\n", server, name->record, who);
+	(void)printf("server %s accepts a trial update of %s from %s\n", server, name->record, who);
 	return true;
 }
 
@@ -348,16 +351,17 @@ bool dns_try_spn(const char *spn, const char *keytab)
 		return print_result(false, error.text);
 	const enum code code = kerberos_try_spn(spn, keytab, &error);
 	if (code == CODE_OK)
-		(void)printf("%s belongs to the account of %s\n", spn, keytab);
+		(void)printf("service principal %s belongs to the account in keytab %s\n", spn,
+		             keytab);
 	else if (code == CODE_NOT_FOUND)
-		(void)printf("no account has %s: " DNS_SEE_RECIPE "\n", spn);
+		(void)printf("no account has the service principal name %s: " DNS_SEE_RECIPE "\n",
+		             spn);
 	else if (code == CODE_DENIED)
-		(void)printf(
-		    "%s is registered, but %s cannot decrypt its tickets: the service needs "
-		    "the keys of the account that has it\n",
-		    spn, keytab);
+		(void)printf("service principal %s is registered, but keytab %s cannot decrypt its "
+		             "tickets: the service needs the keys of the account that has it\n",
+		             spn, keytab);
 	else
-		(void)printf("no ticket for %s: %s\n", spn, error.text);
+		(void)printf("cannot get a Kerberos ticket for %s: %s\n", spn, error.text);
 	return code == CODE_OK;
 }
 

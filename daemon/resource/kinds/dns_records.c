@@ -50,7 +50,7 @@ static void read_comment(const char *line, struct dns_answer *answer)
 		answer->is_authoritative &= strstr(flags, " aa") != NULL;
 	} else if (strstr(line, "Couldn't verify signature") != NULL) {
 		(void)snprintf(answer->bad_key, sizeof answer->bad_key,
-		               "its answer is not signed with the TSIG key");
+		               "the server's answer is not signed with the TSIG key");
 	} else {
 		read_silence(line, answer);
 	}
@@ -217,8 +217,8 @@ void dns_update_explain(const char *output, char why[DNS_WHY_BYTES])
 	    {"SERVFAIL", ": see the DNS server's log; Samba answers this if the name belongs to "
 	                 "another account"},
 	    {"Preauthentication failed", ": the keytab does not have the current key"},
-	    {"NOTAUTH(BADKEY)", ": the DNS server does not know the key"},
-	    {"NOTAUTH(BADSIG)", ": the DNS server has a different secret for the key"},
+	    {"NOTAUTH(BADKEY)", ": the DNS server does not know the TSIG key"},
+	    {"NOTAUTH(BADSIG)", ": the DNS server has a different secret for the TSIG key"},
 	    {"NOTAUTH(BADTIME)",
 	     ": the DNS server's clock differs from this host's; synchronize them"},
 	};

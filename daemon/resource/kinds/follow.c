@@ -94,8 +94,8 @@ static void search_address(struct follow *follow)
 	}
 	if (is_answer)
 		snprintf(why, sizeof why,
-		         config->more_count == 0 ? "%s is not on this host"
-		                                 : "none of %s is on this host",
+		         config->more_count == 0 ? "address %s is not on this host"
+		                                 : "none of the addresses %s is on this host",
 		         list);
 	conclude(follow, false, is_answer, why);
 }

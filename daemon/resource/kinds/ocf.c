@@ -52,7 +52,8 @@ enum code ocf_ask(const struct config_resource *config, const char *action, cons
 	answer->end = result.end.child;
 	answer->length = result.length;
 	if (code == CODE_TIMEOUT)
-		return error_set(error, CODE_SYSTEM, "%s took longer than %d s", action, OCF_ASK_S);
+		return error_set(error, CODE_SYSTEM, "the agent's %s action took longer than %d s",
+		                 action, OCF_ASK_S);
 	if (code == CODE_OK && result.end.problem[0] != '\0')
 		return error_set(error, CODE_SYSTEM, "%s %s", action, result.end.problem);
 	return code;
@@ -99,8 +100,8 @@ static void on_ended(void *context, const struct program_end *end)
 		 * it again. */
 		advice->resource->advised = &advice->times;
 		log_write(advice->resource->context->log, LEVEL_WARNING,
-		          "resource %s: meta-data took longer than %d s; set its timeouts and "
-		          "status_interval in the configuration",
+		          "resource %s: the OCF agent's meta-data action took longer than %d s; "
+		          "set the resource's timeouts and status_interval in the configuration",
 		          advice->resource->config->name, OCF_ASK_S);
 	}
 	if (problem[0] == '\0' && end->child.exited)

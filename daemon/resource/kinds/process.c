@@ -59,12 +59,13 @@ static void on_poll(void *context)
 		                             .is_paused = true};
 		log_write(resource->context->log, LEVEL_INFO, "resource %s: its process %s",
 		          resource->config->name,
-		          is_stopped ? "was stopped by a signal" : "runs again");
+		          is_stopped ? "was suspended by a signal" : "runs again");
 		resource->listener->observed(resource);
 	} else if (is_stopped && instant_reached(now, stop->until)) {
 		timer_stop(process->poll);
-		resource_report_problem(resource, REPORT_FAILED,
-		                        "paused: a signal has stopped its process");
+		resource_report_problem(
+		    resource, REPORT_FAILED,
+		    "paused: a signal such as SIGSTOP has suspended its process");
 	}
 }
 
@@ -235,7 +236,8 @@ static void on_ended(void *context, const char *problem)
 		resource_report(process->resource, REPORT_FAILED);
 	else
 		resource_report_problem(process->resource, REPORT_FAILED, "%s",
-		                        problem == NULL ? "exited with status 0" : problem);
+		                        problem == NULL ? "exited unexpectedly with status 0"
+		                                        : problem);
 }
 
 static void on_gone(void *context)
@@ -265,7 +267,8 @@ static void warn_of_limits(const struct resource *resource)
 	struct error error;
 	if (has_limits(resource->config) && platform_child_can_limit(&limits, 0, &error) != CODE_OK)
 		log_write(resource->context->log, LEVEL_WARNING,
-		          "resource %s: starts without memory_max and tasks_max: %s",
+		          "resource %s: starts without memory_max and tasks_max, as the limits "
+		          "cannot be applied: %s",
 		          resource->config->name, error.text);
 }
 
@@ -382,8 +385,9 @@ static enum code process_adopt(struct resource *resource, enum found *found, str
 	resource->is_found_dead = *found != FOUND_REMAINS && task_is_gone(process->task);
 	if (*found != FOUND_REMAINS && !resource->is_found_dead)
 		log_write(resource->context->log, LEVEL_INFO,
-		          "resource %s: process %lld continues%s", resource->config->name,
-		          (long long)resource->pid, *found == FOUND_STARTING ? " to start" : "");
+		          "resource %s: process %lld continues%s under the new daemon",
+		          resource->config->name, (long long)resource->pid,
+		          *found == FOUND_STARTING ? " to start" : "");
 	return CODE_OK;
 }
 

@@ -114,7 +114,7 @@ static void hear_of_demotion(struct resource *resource, enum copy_verb verb, enu
 	(void)snprintf(resource->detail, DETAIL_BYTES, "%s", why);
 	if (!resource->may_run)
 		log_write(resource->context->log, LEVEL_ERROR,
-		          "resource %s: may still run here: %s; repeating the demotion",
+		          "resource %s: may still run here: %s; trying again to demote the primary",
 		          resource->config->name, why);
 	resource->may_run = true;
 	resource->listener->stop_failed(resource);
@@ -130,13 +130,14 @@ static bool awaits_recovery(struct resource *resource, enum copy_verb verb)
 	const bool recovers = copy_is_recovering(primary->copy) && verb != VERB_PROMOTE;
 	if (primary->phase == PRIMARY_UP && recovers && !primary->has_failed &&
 	    instant_reached(now, primary->stable_at)) {
-		log_write(resource->context->log, LEVEL_WARNING,
-		          "resource %s: its server is recovering from a crash: waiting for it",
-		          resource->config->name);
+		log_write(
+		    resource->context->log, LEVEL_WARNING,
+		    "resource %s: the database server is recovering from a crash: waiting for it",
+		    resource->config->name);
 		primary->began_at = now;
 		enter(primary, PRIMARY_RECOVERING, GOAL_PROMOTE);
 		(void)snprintf(resource->says, DETAIL_BYTES,
-		               "its server is recovering from a crash");
+		               "the database server is recovering from a crash");
 	}
 	if (primary->phase != PRIMARY_RECOVERING)
 		return false;
@@ -179,7 +180,7 @@ static void replicated_start(struct resource *resource)
 	primary->began_at = platform_now();
 	enter(primary, PRIMARY_AWAITED, GOAL_PROMOTE);
 	(void)snprintf(resource->says, DETAIL_BYTES,
-	               "this node's copy is not ready to be promoted");
+	               "this node's copy of the data is not ready to be promoted to primary");
 }
 
 /* Returns whether the copy may be a primary that must be demoted, even if it was promoted by hand.
@@ -220,7 +221,8 @@ static void replicated_clear(struct resource *resource)
 	if (!resource->may_run || copy_last_status(primary->copy)->state == COPY_PRIMARY)
 		return;
 	log_write(resource->context->log, LEVEL_WARNING,
-	          "resource %s: counts as down: cleared by an operator", resource->config->name);
+	          "resource %s: now counts as down, because an operator ran `failoverd clear`",
+	          resource->config->name);
 	go_down(resource);
 }
 
@@ -244,7 +246,8 @@ static enum code replicated_adopt(struct resource *resource, enum found *found, 
 	enter(primary, PRIMARY_UP, GOAL_PRIMARY);
 	if (resource->recorded != NULL || !record.is_up)
 		return CODE_OK;
-	log_write(resource->context->log, LEVEL_INFO, "resource %s: adopted; last seen up",
+	log_write(resource->context->log, LEVEL_INFO,
+	          "resource %s: adopted from the previous daemon; last seen up",
 	          resource->config->name);
 	tracking_restore_failure(resource, &record);
 	return script_task_record(resource, SCRIPT_IS_UP, error);

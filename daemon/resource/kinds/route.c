@@ -215,8 +215,9 @@ static void note_missing(struct route *route, const struct error *error)
 	const struct instant now = platform_now();
 	if (!is_missing(route)) {
 		route->missing_since = now;
-		log_write(resource->context->log, LEVEL_WARNING, "resource %s: %s; trying again",
-		          resource->config->name, error->text);
+		log_write(resource->context->log, LEVEL_WARNING,
+		          "resource %s: %s; trying again to add the route", resource->config->name,
+		          error->text);
 	}
 	const bool is_late = instant_since(now, route->missing_since).ns >= span_ms(GRACE_MS).ns;
 	timer_set(route->timer, span_ms(is_late ? RETRY_LATE_MS : RETRY_MS));
@@ -243,7 +244,8 @@ static void note_repair(struct route *route)
 	if (!is_missing(route) && instant_before(now, route->log_at))
 		return;
 	route->log_at = instant_plus(now, span_ms(LOG_AGAIN_MS));
-	log_write(resource->context->log, LEVEL_WARNING, "resource %s: %s was missing; restored",
+	log_write(resource->context->log, LEVEL_WARNING,
+	          "resource %s: %s was missing from the kernel's routing tables; restored",
 	          resource->config->name, route->text);
 }
 

@@ -157,8 +157,8 @@ static void observe(struct script *script)
 static void skip_status(struct script *script, const char *problem)
 {
 	char why[DETAIL_BYTES] = "";
-	text_append(why, sizeof why, "cannot run its status command, so its stop may fail too: %s",
-	            problem);
+	text_append(why, sizeof why,
+	            "cannot run its status command, so stopping it may fail too: %s", problem);
 	resource_set_unmonitored(script->resource, MONITOR_STATUS, why);
 	watch_on(script);
 }
@@ -404,7 +404,8 @@ enum code script_adopt(struct resource *resource, enum found *found, struct erro
 	/* The message says "last seen" because only the run record was read: the resource may have
 	 * stopped while no worker was running. */
 	if (*found != FOUND_REMAINS)
-		log_write(resource->context->log, LEVEL_INFO, "resource %s: adopted; last seen %s",
+		log_write(resource->context->log, LEVEL_INFO,
+		          "resource %s: adopted from the previous daemon; last seen %s",
 		          resource->config->name, *found == FOUND_STARTING ? "starting" : "up");
 	if (*found == FOUND_STARTING) {
 		script->phase = SCRIPT_STARTING;

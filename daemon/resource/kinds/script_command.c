@@ -151,7 +151,8 @@ enum code script_task_run(struct script_task *task, struct error *error)
 		                 task->resource->unfit_why);
 	if (task->spare == NULL || !task_begin(task->spare, &events))
 		return task_start(&task->task, &options, &events, error);
-	log_write(task->resource->context->log, LEVEL_DEBUG, "resource %s: its start was prepared",
+	log_write(task->resource->context->log, LEVEL_DEBUG,
+	          "resource %s: starting with a process that was created in advance",
 	          task->resource->config->name);
 	task->task = task->spare;
 	task->spare = NULL;

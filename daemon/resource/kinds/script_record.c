@@ -91,8 +91,10 @@ enum code script_define(const struct resource_context *context, const struct run
 		return code == CODE_NOT_FOUND ? CODE_OK : code;
 	/* Refuse a user name that is too long, or empty, which would mean this process's user. */
 	if (writer.name[0] == '\0' || strlen(writer.name) >= sizeof config->user)
-		return error_set(error, CODE_DENIED, "the owner of %s has no usable name",
-		                 context->run_dir);
+		return error_set(
+		    error, CODE_DENIED,
+		    "the user that owns run directory %s has an empty or overlong name",
+		    context->run_dir);
 	memcpy(config->user, writer.name, strlen(writer.name) + 1);
 	return CODE_OK;
 }

@@ -124,12 +124,13 @@ static void finish(struct script *script)
 {
 	struct resource *resource = script->resource;
 	if (script->clearance != NOT_CLEARED)
-		log_write(resource->context->log, LEVEL_WARNING,
-		          "resource %s: counts as down: cleared by an operator",
-		          resource->config->name);
+		log_write(
+		    resource->context->log, LEVEL_WARNING,
+		    "resource %s: now counts as down, because an operator ran `failoverd clear`",
+		    resource->config->name);
 	else if (script->attempts > 1)
 		log_write(resource->context->log, LEVEL_WARNING,
-		          "resource %s: down after %u attempts", resource->config->name,
+		          "resource %s: down after %u attempts to stop it", resource->config->name,
 		          script->attempts);
 	script->phase = SCRIPT_STOPPED;
 	script->clearance = NOT_CLEARED;
@@ -199,7 +200,8 @@ static bool has_failed_before(const struct script *script)
 static void skip_stop(struct script *script)
 {
 	script->phase = SCRIPT_RESTING;
-	(void)snprintf(script->resource->detail, DETAIL_BYTES, "its last stop failed");
+	(void)snprintf(script->resource->detail, DETAIL_BYTES,
+	               "the last attempt to stop it failed");
 	timer_set(script->next, (struct span){0});
 }
 
@@ -251,8 +253,8 @@ static void leave_cleaning(struct script *script)
 	else if (script->left_processes || script->was_down)
 		finish(script);
 	else
-		enter_resting(script, "without a status command only a stop that exits with 0 "
-		                      "confirms that the resource is down");
+		enter_resting(script, "there is no status command, so only a stop command that "
+		                      "exits with 0 can confirm that the resource is down");
 }
 
 static void leave_verifying(struct script *script)
@@ -280,12 +282,13 @@ static void leave_verifying(struct script *script)
 	    (is_not_up && (!script->stop_was_killed || script->not_up >= NOT_UP_NEEDED_AFTER_KILL)))
 		finish(script);
 	else if (is_not_up)
-		enter_resting(script, "status reports that it is not running, but work begun by "
-		                      "the killed stop may continue");
+		enter_resting(script, "the status command reports that it is not running, but work "
+		                      "begun by the killed stop command may continue");
 	else
-		enter_resting(script, script->verdict == STATUS_RUNNING
-		                          ? "status reports that it still runs"
-		                          : "the result of the status command is unknown");
+		enter_resting(script,
+		              script->verdict == STATUS_RUNNING
+		                  ? "the status command reports that the resource still runs"
+		                  : "the result of the status command is unknown");
 }
 
 void script_stop_proceed(struct script *script)
@@ -375,7 +378,7 @@ void script_stop_timed_out(struct script *script)
 	if (script->kill_attempts < KILL_ATTEMPTS_MAX && script_kill_unit(resource)) {
 		if (script->kill_attempts++ == 0)
 			log_write(resource->context->log, LEVEL_WARNING,
-			          "resource %s: its processes did not end in time: killing them",
+			          "resource %s: its processes did not stop in time: killing them",
 			          resource->config->name);
 		timer_set(script->limit, KILL_RETRY);
 		return;
@@ -418,8 +421,9 @@ void script_describe_stop(const struct resource *resource, char *out, size_t siz
 		(void)snprintf(out, size, "its stop command %s", resource->detail + strlen(prefix));
 	else
 		(void)snprintf(out, size, "its stop command succeeded, but %s",
-		               script->verdict == STATUS_RUNNING ? "it still runs"
-		                                                 : "its status is unknown");
+		               script->verdict == STATUS_RUNNING
+		                   ? "it still runs"
+		                   : "the resource's status is unknown");
 }
 
 void script_stop_retry(struct script *script)

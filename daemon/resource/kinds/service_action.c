@@ -160,8 +160,8 @@ static bool may_still_run(const struct service_view *view)
 static const char *doubt_of(const struct service_view *view)
 {
 	if (view->has_lost_commands)
-		return "its unit file is gone or masked: restore it";
-	return view->stop_failure != NULL ? view->stop_failure : "its last stop failed";
+		return "its systemd unit file is gone or masked: restore the file";
+	return view->stop_failure != NULL ? view->stop_failure : "the service's last stop failed";
 }
 
 /* The watching process is replaced this often, in case it hangs. Where starting a process is slow,
@@ -333,7 +333,7 @@ static enum service_result start(struct service_manager *manager, const char *na
 		                 "only Windows services take start_parameters: remove the key"));
 	if (view.is_outdated) {
 		services_remedy(SERVICE_FAULT_OUTDATED, name, remedy);
-		(void)printf("%s: its files have changed and are not in effect: %s\n", name,
+		(void)printf("%s: changes to its unit files are not in effect yet: %s\n", name,
 		             remedy);
 	}
 	struct progress progress = {.view = &view, .is_start = true, .began = platform_now()};
@@ -562,10 +562,10 @@ static void announce_absence(const char *name, struct service_absence made, bool
 	service_find_requester(name, made.by, sizeof made.by);
 	report_absence(&made);
 	if (is_new)
-		(void)printf("%s is %s by %s; it has %s to return\n", name,
-		             made.is_paused ? "paused" : "being stopped or restarted",
-		             made.by[0] != '\0' ? made.by : "hand",
-		             span_string_rounded(made.grace).text);
+		(void)printf(
+		    "%s is %s by %s; it counts as failed unless it is up again within %s\n", name,
+		    made.is_paused ? "paused" : "being stopped or restarted",
+		    made.by[0] != '\0' ? made.by : "hand", span_string_rounded(made.grace).text);
 	(void)fflush(stdout);
 }
 
@@ -598,10 +598,11 @@ static void report_warning(const struct service_view *view, bool *was_warned)
 {
 	const bool is_warned = view->warning[0] != '\0';
 	if (is_warned && !*was_warned)
-		(void)printf("%s would keep running if guard and worker both ended: %s\n",
-		             view->name, view->warning);
+		(void)printf("service %s would keep running if failoverd crashed: %s\n", view->name,
+		             view->warning);
 	else if (!is_warned && *was_warned && view->state == SERVICE_UP)
-		(void)printf("%s will now be stopped if guard and worker both end\n", view->name);
+		(void)printf("service %s is protected again: it stops if failoverd dies\n",
+		             view->name);
 	*was_warned = is_warned;
 	(void)fflush(stdout);
 }
@@ -750,7 +751,7 @@ static enum code watch_connection(struct service_manager *manager, const char *n
 		    began, span_ms(view.state == SERVICE_ABSENT ? ABSENT_FOR_MS : PRESENT_FOR_MS));
 		const struct instant now = platform_now();
 		if (sight != said && !print_view(watcher, sight, &view))
-			return error_set(error, CODE_SYSTEM, "standard output is closed");
+			return error_set(error, CODE_SYSTEM, "cannot report: stdout is closed");
 		if (instant_reached(now, until))
 			return CODE_OK;
 		if (sight == said)

@@ -162,7 +162,7 @@ function Test-Spn {
     Assert-Lab
     $computer = Get-CimInstance Win32_ComputerSystem
     if (-not $computer.PartOfDomain) {
-        Assert-Spn HTTP/nothing.invalid 'cannot ask a domain controller'
+        Assert-Spn HTTP/nothing.invalid 'cannot query a domain controller'
         Stop-Point OPEN 'needs a host in a domain; check says that this one is in none'
     }
     Assert-Spn HTTP/nothing.invalid 'no account has this service principal name'

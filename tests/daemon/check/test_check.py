@@ -326,8 +326,12 @@ def test_a_huge_configuration_is_refused_unread(host):
             "ok       watchdog: off: no watchdog resets this host if its kernel hangs while it "
             "owns a role",
         ),
-        ("auto", DONE, "warning  watchdog: /nowhere/dog: cannot access it: No such file"),
-        ("required", REFUSED, "MISSING  watchdog: /nowhere/dog: cannot access it: No such file"),
+        ("auto", DONE, "warning  watchdog: /nowhere/dog: cannot access the device: No such file"),
+        (
+            "required",
+            REFUSED,
+            "MISSING  watchdog: /nowhere/dog: cannot access the device: No such file",
+        ),
     ],
 )
 def test_a_watchdog_is_looked_at(host, use, code, says):

@@ -43,7 +43,7 @@ def test_a_node_without_the_watchdog_it_requires_votes_and_owns_nothing(cluster)
     node = status["roles"][0]["nodes"][0]
     assert not node["ready"] and node["reason"] == "resource-unfit"
     assert (
-        node["detail"] == "watchdog: /nowhere/dog: cannot access it: "
+        node["detail"] == "watchdog: /nowhere/dog: cannot access the device: "
         "No such file or directory; load the watchdog's driver, or softdog if there "
         "is none"
     )
@@ -56,7 +56,9 @@ def test_a_node_without_the_watchdog_it_requires_votes_and_owns_nothing(cluster)
 def test_a_node_without_the_watchdog_it_would_like_owns_and_says_so(cluster):
     configure(cluster, "watchdog = auto", "watchdog_device = /nowhere/dog")
     cluster.start().owned("alpha")
-    assert cluster.alpha.log.count("watchdog: not used: /nowhere/dog: cannot access it") == 1
+    assert (
+        cluster.alpha.log.count("watchdog: not used: /nowhere/dog: cannot access the device") == 1
+    )
 
 
 @contextlib.contextmanager

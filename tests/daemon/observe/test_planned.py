@@ -171,7 +171,8 @@ def test_the_restart_for_an_edit_is_a_planned_outage(held):
     held.config.write_text(held.configuration.replace("app start", "app start anew"))
     assert held.alpha.command("reload", *held.alpha.options()).returncode == DONE
     outage = until(
-        lambda: "a reload" in (last := last_outage(held.alpha))["cause"] and last, "the outage"
+        lambda: "a configuration reload" in (last := last_outage(held.alpha))["cause"] and last,
+        "the outage",
     )
     assert outage["planned"]
     journal = held.alpha.status()["journal"]

@@ -15,10 +15,10 @@ static const struct {
 	enum code code;
 	const char *says;
 } strangers[] = {
-    {"/nowhere/watchdog", CODE_NOT_FOUND, "/nowhere/watchdog: cannot access it"},
-    {"/etc/passwd", CODE_INVALID, "/etc/passwd is not a device"},
-    {"/dev", CODE_INVALID, "/dev is not a device"},
-    {"/dev/null", CODE_INVALID, "/dev/null is not a watchdog"},
+    {"/nowhere/watchdog", CODE_NOT_FOUND, "/nowhere/watchdog: cannot access the device"},
+    {"/etc/passwd", CODE_INVALID, "/etc/passwd cannot be the watchdog: it is not a character"},
+    {"/dev", CODE_INVALID, "/dev cannot be the watchdog: it is not a character device"},
+    {"/dev/null", CODE_INVALID, "/dev/null is not a watchdog device"},
 };
 
 /* Fault 62: the watchdog device is missing, or is none. */

@@ -179,7 +179,7 @@ def test_each_move_logs_what_it_has_replaced(cluster, server):
     for move in range(6):  # of lines that repeat, the third is the first to be left out
         until(lambda: resource(owner, "name")["state"] == "up", "the name is up")
         assert owner.ask("move", "web", other.name, "--wait").returncode == DONE
-        says = f"{NAME} points to A {other.address}; previously to A {owner.address}"
+        says = f"{NAME} now points to A {other.address}; previously to A {owner.address}"
         owner, other = other, owner
         until(
             lambda: (
@@ -202,7 +202,7 @@ def test_what_somebody_else_changes_is_put_right(cluster, server):
         (f"update delete {NAME}", "nothing"),
     ):
         server.update(line)
-        says = f"{NAME} points to {record}; previously to {before}"
+        says = f"{NAME} now points to {record}; previously to {before}"
         until(lambda says=says: says in owner.log, says)
         assert server.leads_to() == [("A", owner.address)]
     assert resource(owner, "name")["restarts"] == 0
@@ -306,11 +306,11 @@ def test_a_start_replaces_all_that_was_there(server, target, records):
     [
         (
             lambda key: key.replace("ZmFp", "YmFp"),
-            "NOTAUTH(BADSIG): the DNS server has a different secret for the key",
+            "NOTAUTH(BADSIG): the DNS server has a different secret for the TSIG key",
         ),
         (
             lambda key: key.replace("failover", "other"),
-            "NOTAUTH(BADKEY): the DNS server does not know the key",
+            "NOTAUTH(BADKEY): the DNS server does not know the TSIG key",
         ),
     ],
 )
@@ -489,7 +489,7 @@ def test_an_update_is_signed_with_kerberos(server, tmp_path, monkeypatch):
         done = act(server, "try", "10.0.0.101", "--keytab", joined, name="old.example.org")
         assert (
             done.returncode == REFUSED
-            and f"update old.example.org at {server.address}: REFUSED" in done.stdout
+            and f"update old.example.org at server {server.address}: REFUSED" in done.stdout
         )
 
 
@@ -564,7 +564,7 @@ def test_check_covers_each_server(tmp_path, server, other, silent):
     assert f"name server: name server {silent} does not answer" in result.out
     for address in other.address, server.address:
         assert f"points to CNAME old.example.org at name server {address}" in result.out
-    assert f"cannot update {NAME} at {other.address}: REFUSED" in result.out, result.text
+    assert f"cannot update {NAME} at server {other.address}: REFUSED" in result.out, result.text
     assert f"{server.address} accepts a trial update" in result.out
 
 

@@ -60,7 +60,7 @@ START_TEST(a_node_is_fit_while_it_has_the_address)
 	ck_assert_int_eq(network_open(&others, &error), CODE_OK);
 	stage_open(stage);
 	stage_until(stage, stage_is_unfit, "it is not here");
-	ck_assert_str_eq(stage->roles[0].unfit_why, "10.9.0.51 is not on this host");
+	ck_assert_str_eq(stage->roles[0].unfit_why, "address 10.9.0.51 is not on this host");
 	ck_assert_int_eq(network_add(others, &address, NETWORK_FOR_EVER, &error), CODE_OK);
 	stage_until(stage, stage_is_fit, "it came");
 	ck_assert_int_eq(network_remove(others, &address, &error), CODE_OK);

@@ -181,8 +181,8 @@ START_TEST(a_stop_that_lies_is_repeated_until_monitor_agrees)
 	stage_release(stage, 0, 1, false);
 	ck_assert_str_eq(stage_file(stage, "stops", text, sizeof text), "x\nx\n");
 	ck_assert_str_eq(stage_file(stage, "up", text, sizeof text), "");
-	ck_assert(stage_logged(stage, "data: may still run here: stop exited with status 0; status "
-	                              "reports that it still runs"));
+	ck_assert(stage_logged(stage, "data: may still run here: stop exited with status 0; the "
+	                              "status command reports that the resource still runs"));
 	stage_close(stage);
 }
 END_TEST

@@ -215,7 +215,7 @@ def test_a_primary_whose_data_loses_its_id_gives_the_role_up(pair):
     pair.seed()
     pair.file(alpha, "other").write_text("0000beef\n")
     pair.file(alpha, "other").rename(pair.file(alpha, "id"))
-    pair.logs(alpha, "its copy has other data than the role, or none")
+    pair.logs(alpha, "the primary holds data that is not the role's, or no data")
     pair.cluster.owned("beta")
     until(lambda: "rebuild" in pair.verbs(alpha), "alpha is rebuilt")
 
@@ -292,7 +292,10 @@ def test_a_server_is_killed_when_its_demotion_hangs_after_the_lease(pair):
 def test_a_demotion_counts_only_when_a_status_shows_it(pair):
     pair.start().seed().fault(pair.alpha, "demote", "exit 0")
     pair.must(pair.w1, "move", "web", "beta")
-    pair.logs(pair.alpha, "resource db: may still run here: demote failed: its copy is primary")
+    pair.logs(
+        pair.alpha,
+        "resource db: may still run here: demote failed: the copy of the data is primary",
+    )
     until(lambda: len(pair.calls(pair.alpha, "demote")) >= 3, "it is repeated")
     pair.alpha.ask("clear", "web", "alpha")
     os.kill(pair.alpha.worker, signal.SIGKILL)
@@ -325,7 +328,9 @@ def test_an_operator_clears_a_primary_that_gives_no_status(pair):
 def test_a_promotion_counts_only_when_a_status_shows_it(pair):
     pair.start().seed().fault(pair.beta, "promote", "exit 0")
     pair.must(pair.w1, "move", "web", "beta")
-    pair.logs(pair.beta, "promote failed: its copy is replica; role web fails on this node")
+    pair.logs(
+        pair.beta, "promote failed: the copy of the data is replica; role web fails on this node"
+    )
     pair.cluster.owned("alpha")
     assert "resource app: up" not in pair.beta.log
 
@@ -382,7 +387,8 @@ def test_a_rebuild_runs_as_long_as_it_prints_and_is_journalled(pair):
     assert pair.verbs(pair.beta) == ["rebuild", "start", "follow"]
     until(lambda: pair.journal(pair.beta, "rebuilt"), "the journal has it")
     assert pair.journal(pair.beta, "rebuilding") + pair.journal(pair.beta, "data-kept") == [
-        "resource db: its copy has other data: rebuilding it from alpha",
+        "resource db: this node's copy of the data does not match the role's data: "
+        "rebuilding it from alpha",
         "resource db: the former data is kept in beta.old",
     ]
     until(lambda: pair.copy(pair.beta)["detail"] is None, "the progress is gone")
@@ -435,7 +441,7 @@ def test_a_verb_without_effect_is_repeated_ever_more_slowly_and_its_reason_is_sh
         ("head -c 100000 /dev/urandom; echo; exit", "status failed: printed no state"),
         (
             "printf 'state=primary\\nposition=1'; exit",
-            "status failed: did not end its last line with a newline",
+            "status failed: printed a status whose last line does not end with a newline",
         ),
     ],
 )
@@ -453,7 +459,7 @@ def test_a_missing_driver_is_reported_by_check_and_by_the_status(pair):
 
     assert "the replicated data on this node is in state empty" in check()
     pair.fault(pair.alpha, "status", "echo state=fine; exit")
-    assert "the replication driver printed a wrong 'state'" in check()
+    assert "the replication driver printed an invalid value for status key 'state'" in check()
     (pair.root / "driver").unlink()
     assert any("MISSING" in line and "db driver" in line for line in check().splitlines())
     pair.cluster.start()
@@ -480,7 +486,9 @@ def test_a_restart_and_a_maintenance_keep_the_role_in_place(pair):
     pair.must(alpha, "maintenance", "web")
     before = pair.calls(alpha)
     os.kill(pair.server(alpha), signal.SIGKILL)
-    pair.logs(alpha, "its copy is stopped; ignored until the maintenance")
+    pair.logs(
+        alpha, "the copy of the data is stopped; this failure is ignored until the maintenance"
+    )
     pair.fault(alpha, "status", "echo >>alpha.asked")
     until(lambda: len(pair.read(alpha, "asked")) >= 3, "it is only watched")
     assert pair.calls(alpha) == before
@@ -590,7 +598,7 @@ def test_a_renamed_resource_leaves_its_copy_alone_until_that_has_stopped(pair):
     config.write_text(config.read_text().replace("= db,", "= sql,").replace(" db]", " sql]"))
     pair.reload()
     for node in nodes:
-        pair.logs(node, "resource db: its copy is stopped")
+        pair.logs(node, "resource db: this node's copy of the data is stopped")
     assert not list(pair.root.glob("*.early"))
     until(lambda: len(pair.calls(pair.alpha, "promote")) == 2, "alpha is promoted again")
     pair.in_sync(pair.alpha)
@@ -600,10 +608,10 @@ def test_a_renamed_resource_leaves_its_copy_alone_until_that_has_stopped(pair):
 def test_a_reload_that_removes_a_node_or_the_resource_stops_the_copy(pair):
     alpha, beta = pair.start().seed().cluster.nodes
     assert "copy of db: stopped" in pair.write(nodes="alpha").reload(beta, alpha, pair.w1)
-    pair.logs(beta, "resource db: its copy is stopped")
+    pair.logs(beta, "resource db: this node's copy of the data is stopped")
     assert pair.is_primary(alpha) and not runs(pair.server(beta))
     pair.remove().reload()
-    pair.logs(alpha, "resource db: its copy is stopped")
+    pair.logs(alpha, "resource db: this node's copy of the data is stopped")
     assert pair.verbs(alpha)[-2:] == ["demote", "stop"]
     pair.cluster.owned()
 
@@ -684,7 +692,10 @@ def test_the_reason_that_a_secret_file_hides_is_in_the_log(pair):
     pair.fault(pair.beta, "rebuild", "echo wrong password; exit 1")
     pair.write(f"secret_files = FAILOVERD_SECRET={secret}\n").start()
     pair.must(pair.w1, "seed", "web", "alpha")
-    until(lambda: "see the log there" in pair.copy(pair.beta)["text"], "the status refers to it")
+    until(
+        lambda: "see the log on that node" in pair.copy(pair.beta)["text"],
+        "the status refers to it",
+    )
     pair.logs(pair.beta, "wrong password")
 
 

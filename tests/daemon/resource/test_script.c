@@ -118,7 +118,7 @@ START_TEST(a_stop_that_fails_is_tried_again_while_status_says_it_runs)
 	stage_start(stage, 0, 1);
 	stage_release(stage, 0, 1, false);
 	ck_assert_str_eq(stage_file(stage, "tries", text, sizeof text), "x\nx\n");
-	ck_assert(stage_logged(stage, "status reports that it still runs"));
+	ck_assert(stage_logged(stage, "the status command reports that the resource still runs"));
 	stage_close(stage);
 }
 END_TEST

@@ -140,7 +140,11 @@ def test_a_fault_in_an_optional_feature_is_named(tmp_path, old, new, line):
     "old, new, line",
     [
         ("case $1 in", "exit 0\ncase $1 in", "alpha: it is empty: status printed no state"),
-        ("echo state=empty", "echo state=void", "alpha: it is empty: printed a wrong 'state'"),
+        (
+            "echo state=empty",
+            "echo state=void",
+            "alpha: it is empty: printed an invalid value for status key 'state'",
+        ),
         ('put id "$FAILOVERD_DATA_ID"', "put id 0000abcd", "alpha: create: the copy's id is not"),
         (
             'mv "$me.id" "$me.old"',

@@ -141,7 +141,9 @@ def test_a_name_belongs_to_the_joined_host_that_made_it(domain):
 def test_the_spn_is_compared_with_the_keytab(domain):
     rows = domain.check("alpha", named("web", domain.keytab), named("none", domain.keytab))
     assert rows["web spn"].startswith("ok: ")
-    assert rows["none spn"].startswith("warning: no account has HTTP/none.example.org")
+    assert rows["none spn"].startswith(
+        "warning: no account has the service principal name HTTP/none.example.org"
+    )
     assert re.match(
         "warning: .*cannot decrypt", domain.check("alpha", named("web", JOINED))["web spn"]
     )
