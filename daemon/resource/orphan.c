@@ -60,7 +60,8 @@ static enum code clean_after_stop(const struct cleaning *cleaning, const struct 
 	bool was_there = false;
 	ledger_mark(mark, record->resource);
 	if (platform_child_end(&record->child, mark, GLANCE_LIMIT, &was_there, error) != CODE_OK)
-		clean_report(cleaning, record->resource, "a process: killed, and not gone yet");
+		clean_report(cleaning, record->resource,
+		             "a process running: it was killed, but has not exited yet");
 	else if (was_there)
 		clean_report(cleaning, record->resource, "a process: killed");
 	return CODE_OK;

@@ -160,8 +160,10 @@ enum code run_record_write(const char *run_dir, const char *what, const struct r
 	const size_t length = run_record_encode(record, text);
 	record_name(name, what, record->resource);
 	if (length >= sizeof text)
-		return error_set(error, CODE_TOO_LARGE, "the record of resource %s needs %zu bytes",
-		                 record->resource, length);
+		return error_set(
+		    error, CODE_TOO_LARGE,
+		    "cannot write the run record of resource %s: at %zu bytes it is too large",
+		    record->resource, length);
 	return run_file_replace_patiently(run_dir, name, text, length, error);
 }
 
@@ -221,10 +223,10 @@ static enum code read_record(const char *run_dir, const char *name, struct run_r
 		return code;
 	text[length] = '\0';
 	if (strlen(text) != length || !run_record_decode(text, record))
-		return error_set(
-		    error, CODE_DAMAGED,
-		    "%s is not valid: stop resource %s on this host by hand, then delete the file",
-		    path, resource_of(name));
+		return error_set(error, CODE_DAMAGED,
+		                 "run record %s is not valid: stop resource %s on this host by "
+		                 "hand, then delete the file",
+		                 path, resource_of(name));
 	return CODE_OK;
 }
 

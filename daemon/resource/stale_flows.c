@@ -64,11 +64,13 @@ static void ended(uv_work_t *work, int status)
 	if (flows != NULL) {
 		if (pass->error.code != CODE_OK && !flows->has_failed)
 			log_write(flows->context->log, LEVEL_WARNING,
-			          "%s; a steady UDP sender may not reach a published port",
+			          "%s; because of old conntrack entries, UDP clients that keep "
+			          "sending may not reach a published (NAT) port",
 			          pass->error.text);
 		if (pass->deleted > 0)
 			log_write(flows->context->log, LEVEL_DEBUG,
-			          "deleted the conntrack entries of %zu UDP flows", pass->deleted);
+			          "deleted the stale conntrack entries of %zu UDP flows",
+			          pass->deleted);
 		flows->has_failed = pass->error.code != CODE_OK;
 		flows->rests_until =
 		    instant_plus(platform_now(), span_times(pass->took, REST_FACTOR));

@@ -147,7 +147,7 @@ void task_account(struct resource *resource, struct account *account)
 	account_choose(account, resource->config->user, resource->context->self);
 	struct error why = account->error;
 	if (why.code == CODE_OK && !platform_child_knows(resource->config->stop_signal))
-		error_set(&why, CODE_UNSUPPORTED, "this host has no signal %s",
+		error_set(&why, CODE_UNSUPPORTED, "stop_signal %s does not exist on this host",
 		          resource->config->stop_signal);
 	resource_set_fit(resource, why.code == CODE_OK, why.text);
 }
@@ -162,7 +162,8 @@ static void show_line(void *context, const char *line, uint64_t left_out)
 		return;
 	if (left_out > 0)
 		log_write(task->resource->context->log, LEVEL_WARNING,
-		          "resource %s: %" PRIu64 " lines of output omitted: more than %d a second",
+		          "resource %s: %" PRIu64
+		          " lines of its output were not logged: the limit is %d lines a second",
 		          name, left_out, LINES_PER_SECOND);
 	const bool is_news = task->throttle == NULL || log_throttle_is_due(task->throttle, line);
 	log_output(task->resource->context->log, name, is_news ? LEVEL_INFO : LEVEL_DEBUG,
@@ -266,13 +267,14 @@ static void describe_end(struct task *task, struct child_end end)
 	bool was_killed = !end.known || end.was_killed;
 	if (was_killed && tracking_guard_killed(task->resource))
 		snprintf(task->problem, sizeof task->problem,
-		         "was killed by the guard when the lease expired");
+		         "was killed by the guard process when the role's lease expired");
 	else if (!end.known && end.meaning[0] != '\0')
 		snprintf(task->problem, sizeof task->problem,
-		         "ended, but its status cannot be read: %s", end.meaning);
+		         "exited, but its exit status cannot be read: %s", end.meaning);
 	else if (!end.known)
-		snprintf(task->problem, sizeof task->problem,
-		         "ended with unknown status, because an earlier daemon started it");
+		snprintf(
+		    task->problem, sizeof task->problem,
+		    "exited with an unknown status, because an earlier daemon started the process");
 	else if (!end.exited)
 		snprintf(task->problem, sizeof task->problem, "was killed by %s (%s)", end.cause,
 		         end.meaning);

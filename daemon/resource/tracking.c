@@ -100,7 +100,7 @@ static enum code enter(const struct resource *resource, const char *what,
 	if (ledger_add(memory, &entry))
 		return CODE_OK;
 	return error_set(error, CODE_TOO_LARGE,
-	                 "resource %s: the guard has no room for more than %d addresses and "
+	                 "resource %s: the guard process cannot track more than %d addresses and "
 	                 "processes; take resources out of the configuration",
 	                 resource->config->name, LEDGER_ENTRIES);
 }
@@ -199,7 +199,8 @@ enum code tracking_find(const struct resource *resource, const char *what,
 	               memcmp(&run_record->boot, &context->boot, sizeof context->boot) == 0;
 	return is_same ? CODE_OK
 	               : error_set(error, CODE_NOT_FOUND,
-	                           "resource %s: nothing is left running from epoch %llu",
+	                           "resource %s: nothing is left running from this ownership of "
+	                           "the role (epoch %llu)",
 	                           resource->config->name, (unsigned long long)resource->epoch);
 }
 

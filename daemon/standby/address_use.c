@@ -123,12 +123,15 @@ static void report(const struct address_use *use, const struct sought *sought)
 
 	describe(sought, text);
 	if (sought->finding.is_in_use)
-		log_write(use->settings.log, LEVEL_WARNING,
-		          "resource %s: %s while %s has no owner: remove the address there", name,
-		          text, config->setup.roles[sought->role].name);
+		log_write(
+		    use->settings.log, LEVEL_WARNING,
+		    "resource %s: %s while role %s has no owner: remove the address from that host",
+		    name, text, config->setup.roles[sought->role].name);
 	else
 		log_write(use->settings.log, LEVEL_INFO,
-		          "resource %s: no other host answers for its address any more", name);
+		          "resource %s: address conflict resolved: no other host answers for the "
+		          "address any more",
+		          name);
 }
 
 static void conclude(const struct address_use *use, struct sought *sought)

@@ -246,7 +246,7 @@ static void on_agent(uv_fs_t *request)
 		free(basis);
 		return;
 	}
-	(void)snprintf(lack, sizeof lack, "%.128s is not installed",
+	(void)snprintf(lack, sizeof lack, "agent %.128s is not installed",
 	               basis->resource->config->agent);
 	conclude_basis(basis, is_missing ? lack : "");
 }
@@ -310,9 +310,9 @@ static void on_command(void *context, const struct program_end *end)
 	else if (end->child.exited && end->child.status == 0)
 		conclude_basis(basis, "");
 	else if (end->is_late)
-		refuse(basis, "its standby command took longer than status_timeout");
+		refuse(basis, "the `standby` command took longer than status_timeout");
 	else
-		refuse(basis, line[0] != '\0' ? line : "its standby command failed");
+		refuse(basis, line[0] != '\0' ? line : "the resource's `standby` command failed");
 	program_close(basis->program);
 	basis->program = NULL;
 }

@@ -153,33 +153,33 @@ static const char *describe_stray(const struct subject *subject, const struct st
 	const enum stray_state state = view->watch->state;
 
 	if (state == STRAY_DOUBTFUL || state == STRAY_CLEARED)
-		return "its stop failed, so it may still run: stop it, then clear the role on that "
-		       "node";
+		return "stop failed, so it may still run: stop it by hand, then clear the role "
+		       "there";
 	if (view->is_released && !view->watch->is_always_up)
 		return "stopping it again";
 	if (subject->resource.config->stray == STRAY_REPORT)
-		return "stop it there (stray = report)";
+		return "stop it there by hand: failoverd does not (stray = report)";
 	if (subject->standby->is_drained && !view->is_pending &&
 	    view->watch->spared_until.ns != INSTANT_PAST.ns)
-		return "left alone for five minutes, because the node is drained";
+		return "failoverd leaves it running for five minutes, because the node is drained";
 	if (state != STRAY_PERSISTS)
 		return state == STRAY_FOUND || view->watch->count != subject->reported
 		           ? "stopping it"
 		           : NULL;
 	return view->problem[0] != '\0'
 	           ? view->problem
-	           : "still runs after its stop (if status is wrong: stray = ignore)";
+	           : "still runs after being stopped (if its status is wrong, set stray = ignore)";
 }
 
 /* Passes the resource's stray state to the list of strays. A stray that has come and gone since the
  * last turn is reported, too. */
 static void report(struct subject *subject)
 {
-	static const char *const outcomes[] = {[OUTCOME_ENDED] = "",
-	                                       [OUTCOME_STOPPED] = "stopped",
-	                                       [OUTCOME_CLEARED] = "cleared",
-	                                       [OUTCOME_RELEASED] =
-	                                           "it will be stopped as the role is released"};
+	static const char *const outcomes[] = {
+	    [OUTCOME_ENDED] = "",
+	    [OUTCOME_STOPPED] = "stopped",
+	    [OUTCOME_CLEARED] = "cleared",
+	    [OUTCOME_RELEASED] = "the resource will be stopped when the node releases the role"};
 	struct strays *strays = subject->standby->settings.strays;
 	const struct stray_view view = view_of(subject);
 	const enum stray_state state = view.watch->state;
@@ -220,8 +220,8 @@ void standby_log_remaining(const struct standby *standby)
 	for (unsigned i = 0; standby != NULL && i < standby->count; i++)
 		if (view_of(&standby->subjects[i]).watch->state != STRAY_NONE)
 			log_write(standby->settings.log, LEVEL_ERROR,
-			          "resource %s: may still run here as a stray, and the daemon is "
-			          "exiting; stop it by hand",
+			          "resource %s: may still run here as a stray (this node does not "
+			          "own the role), and the daemon is exiting; stop it by hand",
 			          standby->subjects[i].resource.config->name);
 }
 
@@ -271,7 +271,7 @@ static void judge(struct standby *standby)
 		 * the node is never fit for a moment between the two reasons. */
 		if ((unanswered >> r & 1) != 0)
 			settings->fitness(settings->context, r, FIT_CHECKING,
-			                  "its standby command has not answered yet");
+			                  "a resource's `standby` command has not answered yet");
 		settings->fitness(settings->context, r, FIT_STANDBY, find_lack(standby, r, true));
 		if ((unanswered >> r & 1) == 0)
 			settings->fitness(settings->context, r, FIT_CHECKING, NULL);

@@ -71,20 +71,23 @@ static void describe_address(const struct strays *strays, uint8_t resource,
 	char address[ADDRESS_TEXT_BYTES];
 	address_format(&config_of(strays)->resources[resource].address, address);
 	if (stray->state != RESOURCE_STRAY)
-		(void)snprintf(text, STRAY_TEXT_BYTES, "%s is no longer on this host", address);
+		(void)snprintf(text, STRAY_TEXT_BYTES,
+		               "the stray address %s is no longer on this host", address);
 	else if (place->swallowed[0] != '\0')
-		(void)snprintf(text, STRAY_TEXT_BYTES,
-		               "%s is on interface %s of this host, which does not own %s and so "
-		               "reaches no other host in %s: remove it there",
-		               address, place->interface, role, place->swallowed);
+		(void)snprintf(
+		    text, STRAY_TEXT_BYTES,
+		    "%s is on interface %s of this host, which does not own role %s and, because "
+		    "of that address, reaches no other host in %s: remove it there",
+		    address, place->interface, role, place->swallowed);
 	else
-		(void)snprintf(text, STRAY_TEXT_BYTES,
-		               "%s is on interface %.64s of this host, which does not own %s: "
-		               "configured by another program or by hand; remove it there (%s)",
-		               address, place->interface, role,
-		               hooks->is_silent(hooks->context, stray->role)
-		                   ? "the packet gate keeps the address silent"
-		                   : "both this host and the owner may answer");
+		(void)snprintf(
+		    text, STRAY_TEXT_BYTES,
+		    "%s is on interface %.64s of this host, which does not own role %s: configured "
+		    "by another program or by hand; remove it there (%s)",
+		    address, place->interface, role,
+		    hooks->is_silent(hooks->context, stray->role)
+			? "failoverd's packet filter keeps this host from answering for it"
+			: "both this host and the role's owner may answer for the address");
 }
 
 /* Records the stray's last change if the rate limit allows, and otherwise returns when it will. The

@@ -161,11 +161,13 @@ static void take_listing(struct tickler *tickler, struct socket_listing *listing
 	tickler->list_at = after_pause(listing->began, LISTING_PAUSE);
 	if (has_failed && !tickler->has_failed)
 		log_write(tickler->settings.log, LEVEL_WARNING,
-		          "tickle: %s; the next owner cannot notify the clients",
+		          "tickle: %s; after a failover, the next owner cannot prompt TCP clients "
+		          "to reconnect",
 		          listing->error.text);
 	if (is_cut && !tickler->was_cut)
 		log_write(tickler->settings.log, LEVEL_WARNING,
-		          "tickle: %zu connections; the next owner can notify only %d of them",
+		          "tickle: %zu TCP connections are open; after a failover, the next owner "
+		          "can prompt only %d of them to reconnect",
 		          listing->total, CONNECTIONS_MAX);
 	tickler->has_failed = has_failed;
 	/* Do not warn again until the number of connections has clearly fallen. */
@@ -356,12 +358,15 @@ static void log_round(const struct round *round)
 	struct log *log = round->tickled->tickler->settings.log;
 	const char *name = round->tickled->config->name;
 	if (round->error.code != CODE_OK)
-		log_write(log, LEVEL_WARNING, "resource %s: cannot tickle %zu connections: %s",
+		log_write(log, LEVEL_WARNING,
+		          "resource %s: cannot tickle %zu connections of the previous owner, so "
+		          "their clients may hang until they time out: %s",
 		          name, round->count, round->error.text);
 	else
 		log_write(log, round->sent == round->count ? LEVEL_INFO : LEVEL_WARNING,
-		          "resource %s: tickled %zu of %zu connections of the previous owner", name,
-		          round->sent, round->count);
+		          "resource %s: tickled %zu of %zu connections of the previous owner, to "
+		          "make their TCP clients reconnect",
+		          name, round->sent, round->count);
 }
 
 static void round_sent(uv_work_t *work, int status)

@@ -54,8 +54,8 @@ enum code key_write(const char *path, const struct secret_key *secret, struct er
 	sodium_memzero(text, sizeof text);
 	if (code == CODE_EXISTS)
 		return error_set(error, code,
-		                 "%s already exists and is not overwritten; choose another file or "
-		                 "move that one away",
+		                 "key file %s already exists and is not overwritten; choose "
+		                 "another file or move that one away",
 		                 path);
 	if (code == CODE_DENIED)
 		return error_set(error, code, "%s: cannot create the file: permission denied: %s",
@@ -101,7 +101,8 @@ enum code key_read(const char *path, struct secret_key *secret, struct public_ke
 		                 "already, or generate one with `failoverd keygen`",
 		                 path);
 	if (code == CODE_OK && length > KEY_FILE_BYTES)
-		code = error_set(error, CODE_INVALID, "%s: too long for a secret key", path);
+		code = error_set(error, CODE_INVALID, "%s: not a secret key: the file is too long",
+		                 path);
 	if (code == CODE_OK)
 		code = decode(path, text, length, secret, public, error);
 	sodium_memzero(text, sizeof text);
@@ -128,7 +129,8 @@ static enum code read_list(struct list **list, const char *state_dir, struct err
 	struct list *made = *list = calloc(1, sizeof *made);
 
 	if (made == NULL)
-		return error_set(error, CODE_SYSTEM, "no memory for the known keys");
+		return error_set(error, CODE_SYSTEM,
+		                 "out of memory while reading the list of known member keys");
 	enum code code = file_path(made->path, state_dir, "known-keys", error);
 	if (code == CODE_OK)
 		code = file_read_own(made->path, (uint8_t *)made->text, LIST_BYTES, &made->length,
@@ -222,7 +224,7 @@ enum code known_keys_check(const char *state_dir, const struct config *in_use,
 	enum code code = read_list(&list, state_dir, error);
 
 	if (code == CODE_OK && find_unlisted(list, after, in_use, &member, text) != NULL)
-		code = error_set(error, CODE_DENIED, "the key %s of %s was retired", text,
+		code = error_set(error, CODE_DENIED, "the public key %s of %s was retired", text,
 		                 after->setup.members[member].name);
 	free(list);
 	return code;

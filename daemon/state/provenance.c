@@ -111,15 +111,16 @@ static bool is_another_file(struct file_identity noted, struct file_identity pre
 const char *provenance_mismatch(const struct provenance *noted, const struct provenance *present)
 {
 	if (is_another_file(noted->state_file, present->state_file))
-		return "it is a copy of the file that the daemon wrote";
+		return "the state file is a copy, not the file that the daemon wrote";
 	if (present->serial > noted->serial)
-		return "it is older than the last state that the daemon wrote here";
+		return "the state file is older than the last state that the daemon wrote here";
 	if (is_another_file(noted->serial_file, present->serial_file))
 		return "the serial file beside the state file is a copy";
 	if (differs(noted->machine.vm_generation, present->machine.vm_generation))
-		return "the generation id of this virtual machine has changed";
+		return "the generation id of this virtual machine has changed, as after a snapshot "
+		       "restore or cloning";
 	if (differs(noted->machine.system_uuid, present->machine.system_uuid))
-		return "it was written on a machine with another system UUID";
+		return "the state file was written on a machine with another system UUID";
 	return NULL;
 }
 

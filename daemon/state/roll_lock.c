@@ -19,7 +19,8 @@ enum code roll_lock_take(const char *state_dir, struct error *error)
 	if (code != CODE_EXISTS)
 		return code;
 	const struct error holder = *error;
-	return error_set(error, code, "another roll is running on this host: %s; try again later",
+	return error_set(error, code,
+	                 "another `failoverd roll` is running on this host: %s; try again later",
 	                 holder.text);
 }
 

@@ -117,9 +117,9 @@ static enum code open_body(const uint8_t *bytes, size_t length, struct state_own
 	uint64_t body_length;
 
 	if (length < STATE_FILE_HEAD_BYTES + STATE_FILE_SUM_BYTES)
-		return damaged(error, "the file is too short");
+		return damaged(error, "the state file is too short");
 	if (memcmp(bytes, magic, sizeof magic) != 0)
-		return damaged(error, "the file does not start like a state file");
+		return damaged(error, "the file does not start like a failoverd state file");
 	(void)reader_part(&head, sizeof magic);
 	*version = reader_take(&head, 2);
 	body_length = reader_take(&head, 2);
@@ -128,14 +128,14 @@ static enum code open_body(const uint8_t *bytes, size_t length, struct state_own
 	/* In every version, the checksum covers everything before the last 32 bytes. */
 	(void)crypto_generichash(sum, sizeof sum, bytes, length - sizeof sum, NULL, 0);
 	if (sodium_memcmp(sum, bytes + length - sizeof sum, sizeof sum) != 0)
-		return damaged(error, "the file's checksum does not match");
+		return damaged(error, "the state file's checksum does not match its content");
 	if (*version < STATE_FILE_OLDEST_VERSION || *version > STATE_FILE_VERSION)
-		return error_set(
-		    error, CODE_UNSUPPORTED,
-		    "written by another failoverd version (file format %u; this version writes %u)",
-		    (unsigned)*version, (unsigned)STATE_FILE_VERSION);
+		return error_set(error, CODE_UNSUPPORTED,
+		                 "the state file was written by another failoverd version (file "
+		                 "format %u; this version writes %u)",
+		                 (unsigned)*version, (unsigned)STATE_FILE_VERSION);
 	if (body_length != length - STATE_FILE_HEAD_BYTES - STATE_FILE_SUM_BYTES)
-		return damaged(error, "the file's length does not match");
+		return damaged(error, "the state file's length does not match its header");
 	*body = (struct reader){head.bytes, (size_t)body_length, false};
 	return CODE_OK;
 }
@@ -275,7 +275,7 @@ enum code state_file_decode(const uint8_t *bytes, size_t length, struct state_ow
 	       promise <= INT64_MAX / 4 && (flags & ~(uint64_t)FLAG_PAUSED) == 0 &&
 	       !body.truncated && body.left == 0;
 	if (!good)
-		return damaged(error, "a value in the file is out of range");
+		return damaged(error, "a value in the state file is out of range");
 	found.longest_promise = (struct span){(int64_t)promise};
 	found.paused = (flags & FLAG_PAUSED) != 0;
 	*owner = whose;

@@ -83,8 +83,9 @@ static enum code decode_copy(const uint8_t *bytes, size_t length, struct state_o
 		return state_file_decode(found.slot.state, found.slot.length, owner, durable,
 		                         error);
 	if (length == SLOT_FILE_BYTES)
-		return error_set(error, CODE_DAMAGED,
-		                 "damaged: neither of the state file's slots is intact");
+		return error_set(
+		    error, CODE_DAMAGED,
+		    "damaged: neither of the state file's two slots (redundant copies) is intact");
 	return state_file_decode(bytes, length, owner, durable, error);
 }
 
@@ -105,14 +106,16 @@ static enum code read_copy(const char *path, const struct state_owner *owner,
 		code = decode_copy(bytes, length, &found, durable, copy, error);
 	free(bytes);
 	if (code == CODE_TOO_LARGE)
-		return error_set(error, CODE_DAMAGED, "%s: damaged: it is too long", path);
+		return error_set(error, CODE_DAMAGED, "%s: damaged: the state file is too long",
+		                 path);
 	if (code != CODE_OK)
 		return is_read ? error_wrap(error, "%s", path) : code;
 	if (found.cluster != owner->cluster || found.member != owner->member)
-		return error_set(error, CODE_INVALID,
-		                 "%s: this is the state of another %s (a copied disk, or a changed "
-		                 "name); to make this host a new member, move its directory away",
-		                 path, found.cluster != owner->cluster ? "cluster" : "member");
+		return error_set(
+		    error, CODE_INVALID,
+		    "%s: this is the state of another %s (a copied disk, or a changed name); to "
+		    "make this host a new member, move the state directory away",
+		    path, found.cluster != owner->cluster ? "cluster" : "member");
 	return CODE_OK;
 }
 
@@ -157,7 +160,7 @@ static enum store_origin judge_copy(const char *path, const struct copy *copy,
 
 	if (sign == NULL && copy->provenance.serial == 0 &&
 	    is_younger_than_its_content(path, present->state_file))
-		sign = "the file was created long after its modification time";
+		sign = "the state file was created long after its modification time";
 	if (sign != NULL) {
 		(void)error_set(text, CODE_INVALID, "%s: restored from a backup or copied: %s",
 		                path, sign);
@@ -165,7 +168,8 @@ static enum store_origin judge_copy(const char *path, const struct copy *copy,
 		return STORE_SALVAGED;
 	}
 	if (copy->has_damaged_slot)
-		(void)error_set(text, CODE_DAMAGED, "%s: one of its two slots is damaged", path);
+		(void)error_set(text, CODE_DAMAGED,
+		                "%s: one of the state file's two slots is damaged", path);
 	return STORE_FOUND;
 }
 
@@ -348,8 +352,10 @@ static void on_timer(uv_timer_t *timer)
 	if (!store->busy) {
 		begin_work(store);
 	} else if (since(store->queued_ns).ns > span_ms(HANGS_S * 1000).ns) {
-		(void)error_set(&hangs, CODE_TIMEOUT, "%s: the disk has not answered for %d s",
-		                store->directory, HANGS_S);
+		(void)error_set(
+		    &hangs, CODE_TIMEOUT,
+		    "%s: cannot save this member's state: the disk has not answered for %d s",
+		    store->directory, HANGS_S);
 		set_trouble(store, &hangs);
 	}
 }
@@ -477,25 +483,27 @@ enum code state_load(const struct state_source *source, struct durable *durable,
 			log_write(source->log, LEVEL_WARNING,
 			          "%sstate: %s; the other slot is intact, so nothing is lost",
 			          source->head, why.text);
-		log_write(source->log, LEVEL_DEBUG, "%sstate: read, incarnation %" PRIu32,
-		          source->head, durable->incarnation);
+		log_write(source->log, LEVEL_DEBUG,
+		          "%sstate: loaded the state file; incarnation %" PRIu32, source->head,
+		          durable->incarnation);
 		break;
 	case STORE_SALVAGED:
 		log_write(source->log, LEVEL_ERROR,
-		          "%sstate: %s; the older state serves only as a lower bound: this "
-		          "member votes again when it has recovered its state from the others",
+		          "%sstate: %s; the file may be out of date and serves only as a lower "
+		          "bound: this member votes again when it has recovered its state from the "
+		          "other members",
 		          source->head, why.text);
 		break;
 	case STORE_LOST:
 		log_write(source->log, LEVEL_ERROR,
-		          "%sstate: %s; it cannot be used: this member starts without state, and "
-		          "votes when it has recovered it from the others",
+		          "%sstate: %s; the state file cannot be used: this member starts without "
+		          "state, and votes when it has recovered its state from the other members",
 		          source->head, why.text);
 		break;
 	case STORE_NONE:
 		log_write(source->log, LEVEL_INFO,
-		          "%sstate: none in %s: this member starts without state", source->head,
-		          source->directory);
+		          "%sstate: no state file in %s: this member starts without state",
+		          source->head, source->directory);
 		break;
 	}
 	return CODE_OK;

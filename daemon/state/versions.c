@@ -106,7 +106,8 @@ static enum code name(char path[FILE_PATH_BYTES], const char *file, const char *
 
 	return length < FILE_PATH_BYTES
 	           ? CODE_OK
-	           : error_set(error, CODE_TOO_LARGE, "%s: the path is too long", file);
+	           : error_set(error, CODE_TOO_LARGE,
+	                       "%s: the path of the configuration file is too long", file);
 }
 
 enum code versions_name(struct versions *versions, const char *file, struct error *error)
@@ -134,7 +135,8 @@ static enum code compare(const char *one, const char *other, bool *is_same, stru
 	struct version *versions = calloc(2, sizeof *versions);
 
 	if (versions == NULL)
-		return error_set(error, CODE_SYSTEM, "no memory for the configuration");
+		return error_set(error, CODE_SYSTEM,
+		                 "out of memory while comparing configuration files");
 	enum code code = version_read(one, &versions[0], error);
 	if (code == CODE_OK)
 		code = version_read(other, &versions[1], error);
@@ -176,7 +178,8 @@ enum code versions_keep(const char *file, struct error *error)
 		return code;
 	struct version *version = calloc(1, sizeof *version);
 	if (version == NULL)
-		return error_set(error, CODE_SYSTEM, "no memory for the configuration");
+		return error_set(error, CODE_SYSTEM,
+		                 "out of memory while saving a copy of the configuration");
 	code = version_read(versions.file, version, error);
 	if (code == CODE_OK)
 		code = replace_applied(&versions, version, error);
@@ -190,7 +193,9 @@ void applied_keep(const char *file)
 	const enum code code = versions_keep(file, &error);
 
 	if (code != CODE_OK && code != CODE_DENIED)
-		(void)fprintf(stderr, "failoverd: warning: no copy for `config rollback`: %s\n",
+		(void)fprintf(stderr,
+		              "failoverd: warning: cannot save a copy of the configuration for "
+		              "`config rollback`: %s\n",
 		              error.text);
 }
 
@@ -251,8 +256,8 @@ enum code versions_try_switch(const struct versions *versions, struct error *err
 	code = file_link(versions->file, versions->leaving, &reason);
 	if (code != CODE_OK)
 		return error_set(error, code,
-		                 "%s; so the file cannot be replaced: it may be mounted by itself, "
-		                 "or immutable (see lsattr(1))",
+		                 "%s; so the configuration file cannot be replaced: it may be a "
+		                 "mount point, or immutable (see lsattr(1))",
 		                 reason.text);
 	(void)file_remove_patiently(versions->leaving);
 	return CODE_OK;
@@ -297,8 +302,10 @@ enum code config_file_is_missing(const char *path, struct error *error)
 	size_t length;
 	if (file_read(path, &first, sizeof first, &length, NULL) == CODE_NOT_FOUND)
 		return CODE_OK;
-	return error_set(error, CODE_EXISTS,
-	                 "%s already exists and is not overwritten; remove it to start over", path);
+	return error_set(
+	    error, CODE_EXISTS,
+	    "configuration file %s already exists and is not overwritten; remove it to start over",
+	    path);
 }
 
 enum code config_file_try(const char *text, size_t length, const struct public_key *self,
@@ -306,7 +313,8 @@ enum code config_file_try(const char *text, size_t length, const struct public_k
 {
 	struct trial *trial = calloc(1, sizeof *trial);
 	if (trial == NULL)
-		return error_set(error, CODE_SYSTEM, "no memory for the configuration");
+		return error_set(error, CODE_SYSTEM,
+		                 "out of memory while checking the configuration");
 	enum code code = config_load(text, length, self, &trial->config, &trial->findings);
 	for (unsigned i = 0; code != CODE_OK && i < trial->findings.count; i++)
 		if (trial->findings.items[i].is_error) {

@@ -94,7 +94,8 @@ static bool add_members(struct bundle *bundle)
  * exist. */
 static void leave_out(const struct error *error)
 {
-	(void)fprintf(stderr, "failoverd: bundle: left out: %s\n", error->text);
+	(void)fprintf(stderr, "failoverd: bundle: a file was left out of the archive: %s\n",
+	              error->text);
 }
 
 /* Adds a file from the state directory. A missing file is not an error, since not every host has
@@ -143,8 +144,8 @@ static enum code load_config(const char *path, struct lines *lines, struct confi
 
 	if (code == CODE_OK && config_load(lines->text, length, NULL, config, findings) != CODE_OK)
 		code = error_set(error, CODE_INVALID,
-		                 "%s: it has errors, so it cannot be redacted; "
-		                 "`failoverd check` lists them",
+		                 "%s: the configuration has errors, so its secrets cannot be "
+		                 "redacted; `failoverd check` lists the errors",
 		                 path);
 	return code;
 }
@@ -243,7 +244,9 @@ static bool fetch(struct bundle *bundle, const struct transport *transport, cons
 			has_recording |= strcmp(state_files[i], RECORDING) == 0;
 	}
 	if (!has_recording)
-		(void)fprintf(stderr, "failoverd: bundle: left out: the recordings of %s\n",
+		(void)fprintf(stderr,
+		              "failoverd: bundle: the recordings of %s could not be fetched, and "
+		              "are missing from the archive\n",
 		              member);
 	buffer_clear(&sent);
 	buffer_clear(&problems);
@@ -310,10 +313,11 @@ static enum exit_code send_here(const struct options *options)
 	struct bundle bundle = {.options = options};
 
 	if (options->operand_count > 1)
-		return refuse_usage(
-		    "with a remote command, the bundle needs a file to write to, not -");
+		return refuse_usage("with a remote command, the bundle must be written to a file, "
+		                    "not to standard output (-)");
 	if (uv_guess_handle(1) == UV_TTY)
-		return refuse_usage("an archive is not written to a terminal");
+		return refuse_usage("refusing to write a tar archive to a terminal; redirect the "
+		                    "output or name a file");
 	tar_open_output(&bundle.tar);
 	name_directory(&bundle, UNNAMED);
 	add_here(&bundle);
@@ -330,9 +334,8 @@ static enum exit_code run_bundle(const struct options *options)
 	if (strcmp(path, TO_OUTPUT) == 0)
 		return send_here(options);
 	if (transport.count > 0 && !transport_names_member(&transport))
-		return refuse_usage(
-		    "the command needs %m where the name of each member goes, as in "
-		    "-- ssh root@%m");
+		return refuse_usage("the remote command must contain %m, which stands for each "
+		                    "member's name, as in -- ssh root@%m");
 	bundle.code = tar_open(&bundle.tar, path, &bundle.error);
 	if (bundle.code != CODE_OK)
 		return command_fail(options, "%s", bundle.error.text);
@@ -342,12 +345,13 @@ static enum exit_code run_bundle(const struct options *options)
 	const bool has_all = transport.count > 0 && fetch_all(&bundle, &transport);
 	if (!finish(&bundle))
 		return EXIT_REFUSED;
-	(void)printf("%s: %s the recordings of %s\n", path,
-	             is_answered ? "what the members answered, and"
-	                         : "no daemon answers here; only journals and",
-	             has_all               ? "all members"
-	             : transport.count > 0 ? "some members"
-	                                   : "this host");
+	(void)printf(
+	    "%s: %s the recordings of %s\n", path,
+	    is_answered ? "the archive has the diagnostics of the members that answered, and"
+			: "no daemon answers here, so the archive has no status, only journals and",
+	    has_all               ? "all members"
+	    : transport.count > 0 ? "some members"
+				  : "this host");
 	if (!has_all)
 		(void)printf("`failoverd replay --audit` needs the recordings of all members, "
 		             "which are kept only for hours or days:\n"
@@ -362,7 +366,7 @@ const struct subcommand command_bundle = {
     .most = OPERANDS_MAX,
     .options = {HOST_OPTIONS, &option_timeout},
     .run = run_bundle,
-    .summary = "collect what helps others to understand an incident",
+    .summary = "collect diagnostics of an incident in a tar archive",
     .details =
 	"Writes a tar archive with the status, facts, configurations and journals of all members "
 	"that answer, and the recordings of this host. With a command such as `ssh root@%m`, adds "

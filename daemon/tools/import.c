@@ -96,8 +96,8 @@ static enum code add_line(struct included *out, const char *line, size_t length,
 {
 	if (length + 1 >= sizeof out->text - out->length)
 		return error_set(error, CODE_TOO_LARGE,
-		                 "the keepalived configuration has more than %d bytes, counting "
-		                 "the included files",
+		                 "the keepalived configuration is too large to import: more than "
+		                 "%d bytes, counting the included files",
 		                 KEEPALIVED_BYTES);
 	memcpy(out->text + out->length, line, length);
 	out->length += length;
@@ -135,8 +135,9 @@ static enum code add_file(struct included *out, const char *path, unsigned depth
 {
 	if (out->file_count == INCLUDED_FILES_MAX)
 		return error_set(error, CODE_TOO_LARGE,
-		                 "%s: more than %d files; perhaps one includes itself", path,
-		                 INCLUDED_FILES_MAX);
+		                 "%s: the keepalived configuration includes more than %d files; "
+		                 "perhaps one includes itself",
+		                 path, INCLUDED_FILES_MAX);
 	char *kept = out->paths[out->file_count++];
 	(void)snprintf(kept, FILE_PATH_BYTES, "%s", path);
 	char *text = malloc(KEEPALIVED_BYTES);
@@ -266,7 +267,7 @@ const struct subcommand command_import_keepalived = {
     .least = 1,
     .most = MEMBERS_MAX,
     .run = run_import_keepalived,
-    .summary = "print a configuration that does what keepalived did",
+    .summary = "convert a keepalived configuration and print it",
     .details =
 	"FILE is the keepalived.conf of a host; give those of all hosts if you have them. What has "
 	"no equivalent is listed at the end, with what to do instead. Changes nothing.",
@@ -278,7 +279,8 @@ const struct subcommand command_import_wsfc = {
     .least = 1,
     .most = 1,
     .run = run_import_wsfc,
-    .summary = "print a configuration that does what a Windows cluster did",
-    .details = "FILE is what export-wsfc.ps1 wrote there; - is standard input. What has no "
-	       "equivalent is listed at the end, with what to do instead. Changes nothing.",
+    .summary = "convert a Windows cluster's export and print it",
+    .details =
+	"FILE is the output of export-wsfc.ps1 on the Windows cluster; - is standard input. What "
+        "has no equivalent is listed at the end, with what to do instead. Changes nothing.",
 };

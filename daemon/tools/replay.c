@@ -21,15 +21,15 @@
 #include "daemon/tools/replay/merge.h"
 
 static const struct cli_option replay_role = {
-    .name = "--role", .value = "NAME", .help = "only decisions about this role"};
+    .name = "--role", .value = "NAME", .help = "show only decisions about this role"};
 static const struct cli_option replay_since = {
-    .name = "--since", .value = "TIME", .help = "only what happened since then: 10m, 03:12"};
+    .name = "--since", .value = "TIME", .help = "show only decisions since TIME: 10m, 03:12"};
 static const struct cli_option replay_until = {
-    .name = "--until", .value = "TIME", .help = "only what happened until then: 10m, 03:12"};
+    .name = "--until", .value = "TIME", .help = "show only decisions until TIME: 10m, 03:12"};
 static const struct cli_option replay_step = {.name = "--step",
                                               .help = "wait for Enter after each decision"};
 static const struct cli_option replay_audit = {
-    .name = "--audit", .help = "only check the guarantees, and print the verdict"};
+    .name = "--audit", .help = "only check the safety guarantees; print the verdict"};
 
 enum { NS_PER_MS = 1000000 };
 
@@ -86,8 +86,8 @@ static bool audit_all(struct merge *merge, struct audit *audit, struct error *er
 			return false;
 		if (player->differs) {
 			(void)snprintf(audit->violation, sizeof audit->violation,
-			               "%s decided differently than failoverd %s does: it ran %s, "
-			               "or a changed program",
+			               "%s decided differently than failoverd %s does in the "
+			               "replay: that member ran version %s, or a modified program",
 			               player->setup.members[player->setup.self].name,
 			               failoverd_version, player->version);
 			return false;
@@ -106,8 +106,9 @@ static void print_verdict(const struct audit *audit, unsigned files)
 	    (audit->to_ns - audit->from_ns) / 1000000000, audit->reigns,
 	    audit->reigns == 1 ? "" : "s", audit->acknowledged.count,
 	    audit->acknowledged.count == 1 ? "" : "s",
-	    audit->has_held ? "one owner except possibly while a role was held without a quorum"
-			    : "never two owners");
+	    audit->has_held
+		? "never two owners, except possibly while a role was held without a quorum"
+		: "never two owners");
 }
 
 /* Names the members without a recording, so that the verdict is not mistaken for one about the
@@ -120,11 +121,10 @@ static void report_missing(const struct audit *audit, const struct setup *setup)
 		for (unsigned known = 0; known < audit->member_count; known++)
 			is_covered |= audit->members[known] == setup->members[i].id;
 		if (!is_covered)
-			(void)fprintf(
-			    stderr,
-			    "failoverd: replay: no recording of %s: its decisions are not "
-			    "checked\n",
-			    setup->members[i].name);
+			(void)fprintf(stderr,
+			              "failoverd: replay: no recording of %s was given, so that "
+			              "member's decisions are not checked\n",
+			              setup->members[i].name);
 	}
 }
 
@@ -135,8 +135,8 @@ static enum exit_code run_audit(const struct options *options, struct audit *aud
 
 	if (option_is_set(options, &replay_role) || option_is_set(options, &replay_since) ||
 	    option_is_set(options, &replay_until) || option_is_set(options, &replay_step))
-		return command_misused(options,
-		                       "--audit excludes --role, --since, --until and --step");
+		return command_misused(
+		    options, "--audit cannot be combined with --role, --since, --until or --step");
 	if (recordings_open(&merge, options, &error) != CODE_OK)
 		return command_fail(options, "%s", error.text);
 	const bool is_sound = audit_all(&merge, audit, &error);
@@ -231,10 +231,12 @@ static void add_entry(struct replay *replay, const struct player *player)
 	char text[DECISION_TEXT_BYTES];
 
 	if (player->entry.kind == ENTRY_IMAGE && player->has_gap)
-		add_line(replay, player, "(the recording lacks what happened before this)", true);
+		add_line(replay, player,
+		         "(the recording has a gap: events before this point are missing)", true);
 	if (player->differs) {
 		(void)snprintf(text, sizeof text,
-		               "(from here on failoverd %s decides differently than %s did)",
+		               "(from here on failoverd %s decides differently than the recorded "
+		               "version %s did)",
 		               FAILOVERD_VERSION, player->version);
 		add_line(replay, player, text, true);
 	}
@@ -318,8 +320,8 @@ static void report_nothing(const struct replay *replay)
 
 	utc_format(replay->first_ns / NS_PER_MS, first);
 	(void)fprintf(stderr,
-	              "failoverd: replay: nothing was decided in that time; the recordings begin "
-	              "at %s\n",
+	              "failoverd: replay: nothing was decided in the selected period; the "
+	              "recordings begin at %s\n",
 	              first);
 }
 
@@ -371,7 +373,7 @@ const struct subcommand command_replay = {
     .options = {&replay_role, &replay_since, &replay_until, &replay_step, &replay_audit,
                 &option_state_dir},
     .run = run_replay,
-    .summary = "show again what members decided, from their recordings",
+    .summary = "replay the members' decisions from their recordings",
     .details =
 	"Replays the recordings, by default this host's, through this version's rules, and stops "
 	"at the first violated guarantee. Exit code 1: a violation, or different decisions.\n"

@@ -109,7 +109,7 @@ def test_postgresql(top):
     output = check_postgresql(top, 15498)
     assert "passes as a synchronous driver;" in output, output
     assert "ok     beta: serve\n" in output
-    assert "another position\nok     alpha: promote\n" in output
+    assert "unexpected replication position\nok     alpha: promote\n" in output
 
 
 def test_a_postgresql_that_forgets_the_wal_that_it_has_not_replayed_fails(top):

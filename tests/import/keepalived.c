@@ -173,8 +173,8 @@ START_TEST(what_is_not_used_is_reported_with_its_line)
 	     "= 10.1.0.0/16 via 10.0.0.9 table isp\n"},
 	    {"virtual_rules {\nfrom 10.1.0.1 table 7\nto 10.1.0.2 table 8\n}", "",
 	     "= to 10.1.0.2 table 8 priority 16383\n"},
-	    {"priority 1\npriority 2", "", "counts:\n;     f:4: priority 1\n"},
-	    {"notify a\nnotify b", "", "counts:\n;     f:5: notify b\n"},
+	    {"priority 1\npriority 2", "", "precedence:\n;     f:4: priority 1\n"},
+	    {"notify a\nnotify b", "", "precedence:\n;     f:5: notify b\n"},
 	    {"", "vrrp_instance A {\nstate MASTER\n}",
 	     "f:6: vrrp_instance A\n;     f:7: state MASTER\n"},
 	    {"", "vrrp_script s {\nscript x\n}", "f:6: vrrp_script s\n;     f:7: script x\n"},
@@ -183,7 +183,7 @@ START_TEST(what_is_not_used_is_reported_with_its_line)
 	    {"", "$A=1\n$PASS=1234\n@^a @^b x",
 	     "f:6: $A (hidden)\n;     f:7: $PASS (hidden)\n;     f:8: @^a @^b x\n"},
 	    {"auth_hmac {\nkey 1 hex:001234\n}", "",
-	     "keep:\n;     f:4: auth_hmac\n;     f:5: key (hidden)\n"},
+	     "password is needed:\n;     f:4: auth_hmac\n;     f:5: key (hidden)\n"},
 	    {"auth_hmac { key 1 \"a 1234\" }", "", "f:4: key (hidden)\n"},
 	    {"auth_hmac {\nkey 1 $K\n}", "$K=1234", "f:8: $K (hidden)\n"},
 	    {"auth_hmac {\n@^a @^b key 1 1234\n}", "", "f:5: @^a @^b key (hidden)\n"},
@@ -287,7 +287,7 @@ END_TEST
 START_TEST(missing_files_do_not_differ_from_each_other)
 {
 	ck_assert(!says("/a", "unicast_src_ip 10.0.0.2\nunicast_peer {\n10.0.0.3\n10.0.0.4\n}", "",
-	                "The hosts differ"));
+	                "The keepalived hosts differ"));
 }
 END_TEST
 
@@ -337,9 +337,10 @@ START_TEST(what_is_no_file_of_keepalived_is_refused)
 	    {"", "f: no vrrp_instance in it; expected a keepalived.conf(5) with the addresses that "
 	         "move (virtual_server has no equivalent: keep keepalived for that)"},
 	    {"vrrp_instance VI_1 {\n state MASTER\n",
-	     "f:1: no '}' closes the block 'vrrp_instance VI_1'"},
-	    {"a {\n b\n}\n}\n", "f:4: a '}' closes nothing, after the line that begins with 'b'"},
-	    {"{\n}\n", "f:1: a '{' has no keyword before it"},
+	     "f:1: syntax error: no '}' closes the block 'vrrp_instance VI_1'"},
+	    {"a {\n b\n}\n}\n",
+	     "f:4: syntax error: a '}' closes nothing, after the line that begins with 'b'"},
+	    {"{\n}\n", "f:1: syntax error: a '{' has no keyword before it"},
 	};
 	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
 		struct output *output = golden_allocate(sizeof *output);

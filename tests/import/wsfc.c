@@ -97,8 +97,8 @@ START_TEST(what_is_no_export_is_refused)
 	static const struct {
 		const char *text, *sentence;
 	} cases[] = {
-	    {"", "not JSON; expected what export-wsfc.ps1 writes"},
-	    {"[cluster]\n", "not JSON; expected what export-wsfc.ps1 writes"},
+	    {"", "the file is not JSON; expected the output of export-wsfc.ps1"},
+	    {"[cluster]\n", "the file is not JSON; expected the output of export-wsfc.ps1"},
 	    {"{}",
 	     "the file has no output of Get-ClusterNode; expected what export-wsfc.ps1 writes"},
 	};
@@ -338,7 +338,7 @@ START_TEST(nothing_that_stays_is_stopped_or_removed)
 	                        "'Master''s $ervice' -Force,'Job','Job' -Force,");
 	ck_assert_ptr_null(strstr(output->text, "Remove-ClusterGroup"));
 	ck_assert_ptr_null(strstr(output->text, "= vip"));
-	ck_assert_ptr_null(strstr(output->text, "not known"));
+	ck_assert_ptr_null(strstr(output->text, "not know"));
 	ck_assert_ptr_nonnull(strstr(output->text, "instead:\n;\n; - \"Disk J\""));
 	free(output);
 }

@@ -89,7 +89,7 @@ def test_without_any_network_the_daemon_and_the_dashboard_wait(node):
             PROGRAM.with_name("tools") / "web/failoverd-web.exe", "--listen", listen
         ),
     )
-    web.wait_line("waiting for it", PATIENCE)
+    web.wait_line("waiting for the listening address", PATIENCE)
     node.wait_heard(False, False)
     since = boottime()
     node.switch.carrier("alpha", True)

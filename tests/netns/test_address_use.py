@@ -62,7 +62,9 @@ def test_a_stranger_with_the_address_of_a_stopped_role_is_named_and_prevents_no_
 
     stranger.ip("addr del fd77::64/64 dev eth0")
     wait_warnings([expected[0], expected[2]])
-    cluster.wait_log("beta", "six-ip: no other host answers for its address any more")
+    cluster.wait_log(
+        "beta", "six-ip: address conflict resolved: no other host answers for the address any more"
+    )
     assert cluster.log("beta").count(f"10.77.0.100 {IN_USE}") == 1, "and not each time"
     assert [line for line in cluster.said_anywhere(IN_USE) if "owned-ip" in line] == []
 

@@ -85,7 +85,7 @@ def test_a_neighbour_that_drops_icmp_answers_but_not_for_what_is_behind_it(make)
     add_gateway(cluster).plumb(["nft", "-f", "-"], NO_ICMP)
     for target in (GATEWAY, GATEWAY6, f"{LINK_LOCAL}%eth0"):
         assert ping(cluster, target) == (0, "ok"), target
-    assert ping(cluster, FAR, FAR6) == (1, f"no answer from {FAR}, {FAR6} within 5s")
+    assert ping(cluster, FAR, FAR6) == (1, f"no ping answer from {FAR}, {FAR6} within 5s")
 
 
 def test_neither_the_neighbour_cache_nor_a_request_of_the_target_is_an_answer(make):

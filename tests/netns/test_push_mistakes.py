@@ -118,7 +118,9 @@ def test_a_file_that_cannot_be_replaced_is_found_before_anything_changes(cluster
     cluster.inside("w1", ["mount", "--bind", path, path])
     code, text = cluster.remote.config("alpha", "push")
     assert code == 1 and "nothing was changed on any member" in text, text
-    assert "w1: failoverd: config:" in text and "the file cannot be replaced" in text, text
+    assert (
+        "w1: failoverd: config:" in text and "the configuration file cannot be replaced" in text
+    ), text
     assert file_of(cluster, "beta") == before
 
 

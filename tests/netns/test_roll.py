@@ -134,7 +134,7 @@ def test_another_command_starts_over(roll):
     roll.wait_for_command()
     for roll.options in ["--dry-run"], []:
         code, text = roll.finish()
-        assert code == 1 and "another roll is running on this host" in text, text
+        assert code == 1 and "another `failoverd roll` is running on this host" in text, text
     roll.kill_in("beta", "command")
     roll.hold(False)
 

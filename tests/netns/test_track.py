@@ -83,7 +83,11 @@ def test_in_a_maintenance_the_address_stays_and_is_announced_when_the_uplink_ret
     cluster.switch.carrier("alpha", False, network=0)
     cluster.wait_log("alpha", "tracked interface eth0 is down", since)
     cluster.switch.carrier("alpha", True, network=0)
-    cluster.wait_log("alpha", "interface eth0 has changed; announcing 10.77.0.100 again", since)
+    cluster.wait_log(
+        "alpha",
+        "interface eth0 has changed; announcing address 10.77.0.100 to the network again",
+        since,
+    )
     assert [stay[0] for stay in cluster.watch.intervals("10.77.0.100") if stay[2] > since] == [
         "alpha"
     ]

@@ -52,7 +52,7 @@ class Incident(unittest.TestCase):
     def test_what_is_no_recording_is_told(self):
         written = self.write(__file__)
         self.assertEqual((written.returncode, written.stdout), (1, ""))
-        self.assertIn("this is not a recording", written.stderr)
+        self.assertIn("this file is not a recording", written.stderr)
 
 
 if __name__ == "__main__":

@@ -111,7 +111,8 @@ def test_a_package_can_restart_its_unit_on_a_drained_node_until_that_is_resumed(
     cluster.must("alpha", "drain", "beta")
     try:
         cluster.systemctl("beta", "start", "app.service")
-        all_say(cluster, "problems", "app: runs on beta, which does not own its role: left alone")
+        words = "app: runs on beta, which does not own its role: failoverd leaves it running"
+        all_say(cluster, "problems", words)
         process = shown(cluster, "beta", "app", "MainPID")
         cluster.systemctl("beta", "restart", "db.service")
         all_say(cluster, "problems", "db: runs on beta")
@@ -134,7 +135,7 @@ def test_a_stray_whose_stop_command_fails_is_a_problem_until_it_is_cleared(clust
     beta.must("touch", "/run/guest-is-stuck")
     cluster.systemctl("beta", "start", "guest.service")
     all_say(
-        cluster, "problems", "guest: runs on beta, which does not own its role: its stop failed"
+        cluster, "problems", "guest: runs on beta, which does not own its role: stop failed, so"
     )
     beta.must("rm", "/run/guest-is-stuck", "/run/guest")
     cluster.must("alpha", "clear", "web", "beta")
@@ -142,7 +143,7 @@ def test_a_stray_whose_stop_command_fails_is_a_problem_until_it_is_cleared(clust
 
 
 def test_the_failed_stop_of_a_stray_outlasts_a_reset_and_a_restart_of_the_daemon(cluster):
-    words = "guest: runs on beta, which does not own its role: its stop failed"
+    words = "guest: runs on beta, which does not own its role: stop failed, so"
     beta = cluster.containers["beta"]
     beta.must("touch", "/run/guest-is-stuck")
     cluster.systemctl("beta", "start", "guest.service")

@@ -47,7 +47,7 @@ def it_gives_commands_in_the_name_of_its_user(program):
 def it_ends_when_it_is_not_used(program):
     with Console(None, "--idle", "1s", program=["wine", program]) as console:
         assert console.process.wait(PATIENCE_S) == 0
-        assert "nobody opened its address for 1s" in console.log, console.log
+        assert "nobody opened its link in a browser for 1s" in console.log, console.log
 
 
 def it_needs_elevation(program, actor):

@@ -37,7 +37,7 @@ CASES = [
     ("?a=b%20c#d", ["status", "200", "match", "is well"], "ok"),
     ("/", ["match", "sick"], "HTTP status 200 without the expected text"),
     ("/sick", [], "HTTP status 503"),
-    ("/moved", ["status", "200"], "HTTP status 302, not 200"),
+    ("/moved", ["status", "200"], "HTTP status 302 instead of the expected 200"),
     ("/login", ["status", "401"], "ok"),
     ("/chunks", ["match", "is well"], "ok"),
     ("/cut", [], ".* closed the connection before the end of its answer .*"),

@@ -237,9 +237,10 @@ static enum code find_pulled(struct dependencies *all, struct error *error)
 	}
 	if (!all->is_full)
 		return CODE_OK;
-	return error_set(error, CODE_TOO_LARGE,
-	                 "%s has too many dependencies to verify: more than %d units or %d links",
-	                 all->units[0].name, DEPENDENCIES_UNITS_MAX, DEPENDENCIES_LINKS_MAX);
+	return error_set(
+	    error, CODE_TOO_LARGE,
+	    "unit %s has too many dependencies to verify: more than %d units or %d links",
+	    all->units[0].name, DEPENDENCIES_UNITS_MAX, DEPENDENCIES_LINKS_MAX);
 }
 
 static void find_stopping(struct dependencies *all)

@@ -88,8 +88,10 @@ static void vip_log_repairs(void *context)
 		return;
 	if (repairs_mark_logged(repairs, now))
 		log_write(vip->resource->context->log, LEVEL_WARNING,
-		          "resource %s: another program removed %s; restored%s%s", name, vip->text,
-		          repairs->by[0] != '\0' ? "; the program was " : "", repairs->by);
+		          "resource %s: another program removed %s; restored the address%s%s", name,
+		          vip->text,
+		          repairs->by[0] != '\0' ? "; the program that removed it was " : "",
+		          repairs->by);
 	else
 		log_write(vip->resource->context->log, LEVEL_WARNING,
 		          "resource %s: another program keeps removing %s; restored each time: %s",
@@ -106,7 +108,8 @@ static void vip_restored(struct vip *vip, bool ran_out)
 	if (ran_out) {
 		repairs_give_up(repairs);
 		log_write(resource->context->log, LEVEL_WARNING,
-		          "resource %s: %s expired before its lease was confirmed again; restored",
+		          "resource %s: address %s expired on its interface before the role's "
+		          "lease was renewed; restored the address",
 		          resource->config->name, vip->text);
 		return;
 	}
@@ -210,8 +213,8 @@ static enum code remove_address(const struct cleaning *cleaning, const char *res
 	if (code == CODE_OK)
 		code = network_present(cleaning->context.network, address, &is_here, error);
 	if (code == CODE_OK && is_here)
-		return error_set(error, CODE_SYSTEM, "%s on interface %s cannot be removed", text,
-		                 place.interface);
+		return error_set(error, CODE_SYSTEM, "cannot remove address %s from interface %s",
+		                 text, place.interface);
 	if (code != CODE_OK)
 		return code;
 	clean_report(cleaning, resource, detail);
@@ -279,9 +282,10 @@ static enum code vip_adopt(struct resource *resource, enum found *found, struct 
 	 * interface by now, or the host's own address may have changed. */
 	if (!vip->is_present || network_needs_care(context->network, &vip->address))
 		timer_set(vip->retry, span_ms(VIP_RETRY_MS));
-	log_write(context->log, LEVEL_INFO,
-	          "resource %s: %s on interface %s continues under the new daemon",
-	          resource->config->name, vip->text, vip->address.interface);
+	log_write(
+	    context->log, LEVEL_INFO,
+	    "resource %s: address %s is still on interface %s, and the new daemon has adopted it",
+	    resource->config->name, vip->text, vip->address.interface);
 	/* One announcement is enough, because this host has answered for the address all along. */
 	vip_announce_once(vip);
 	vip_watch_conflicts(vip);
@@ -347,8 +351,9 @@ static enum code add(struct vip *vip, bool *had_right, struct error *error)
 	if (vip->is_present)
 		vip_announce_soon(vip);
 	else if (vip_remove(vip, &removal) != CODE_OK)
-		code = error_set(error, CODE_SYSTEM, "%s may be partly added: %s", vip->text,
-		                 removal.text);
+		code = error_set(error, CODE_SYSTEM,
+		                 "address %s may be partly added, and removing it failed: %s",
+		                 vip->text, removal.text);
 	return code;
 }
 
@@ -412,7 +417,9 @@ static void leave(struct vip *vip)
 	if (code == CODE_OK)
 		code = network_present(context->network, &vip->address, &is_here, &error);
 	if (code == CODE_OK && is_here)
-		code = error_set(&error, CODE_SYSTEM, "%s is still on this host", vip->text);
+		code = error_set(&error, CODE_SYSTEM,
+		                 "address %s is still on this host after its removal; retrying",
+		                 vip->text);
 	if (code != CODE_OK) {
 		snprintf(resource->detail, sizeof resource->detail, "%.*s", DETAIL_BYTES - 1,
 		         error.text);
@@ -525,9 +532,9 @@ static void check_removal(struct vip *vip, const char *by)
 	if (looks_fine(vip))
 		return;
 	if (repairs_begin(&vip->resource->repairs, by, platform_now()))
-		resource_report_problem(vip->resource, REPORT_FAILED,
-		                        "another program removes %s each time it is restored",
-		                        vip->text);
+		resource_report_problem(
+		    vip->resource, REPORT_FAILED,
+		    "another program removes address %s each time it is restored", vip->text);
 	else
 		put_back(vip);
 }
@@ -574,9 +581,10 @@ static void announce_again(struct vip *vip, const char *interface)
 {
 	if (!is_on_link(vip) || !vip->is_present)
 		return;
-	log_write(vip->resource->context->log, LEVEL_INFO,
-	          "resource %s: interface %s has changed; announcing %s again",
-	          vip->resource->config->name, interface, vip->text);
+	log_write(
+	    vip->resource->context->log, LEVEL_INFO,
+	    "resource %s: interface %s has changed; announcing address %s to the network again",
+	    vip->resource->config->name, interface, vip->text);
 	vip_begin_burst(vip);
 }
 

@@ -42,8 +42,8 @@ static void doubt_answers(struct vip *vip)
 	vip->is_doubted = false;
 	if (network_answers(context->network, &vip->address, why) != CODE_OK)
 		log_write(context->log, LEVEL_ERROR,
-		          "resource %s: %s is up, but this host does not answer ARP requests for "
-		          "it on interface %s: %s",
+		          "resource %s: address %s is up, but this host does not answer ARP "
+		          "requests for it on interface %s: %s",
 		          vip->resource->config->name, vip->text, vip->address.interface, why);
 }
 
@@ -125,8 +125,8 @@ static void on_conflict(void *data, const uint8_t who[MAC_ADDRESS_BYTES])
 		return;
 	mac_format(resource->conflict.mac, mac);
 	log_write(context->log, LEVEL_WARNING,
-	          "resource %s: the host with MAC address %s claims %s (seen %u times); announcing "
-	          "it again",
+	          "resource %s: address conflict: the host with MAC address %s claims %s (seen %u "
+	          "times); announcing the address again",
 	          resource->config->name, mac, vip->text, (unsigned)resource->conflict.signs);
 	vip_begin_burst(vip);
 }

@@ -105,9 +105,9 @@ bool interface_state_is_fit(const struct interface_state *state, bool is_owner, 
 	bool has_grace = is_owner && instant_before(now, state->grace);
 	const char *problem = link_problems[link->state];
 	if (link->state != LINK_ABSENT && link->is_part)
-		problem = "is part of another interface, which receives its traffic";
+		problem = "is a port of another interface, which receives its traffic";
 	else if (problem == NULL && !is_present && !has_grace && interface_state_waits(state, now))
-		problem = "has no address of its own yet";
+		problem = "has no IP address of its own yet";
 	(void)snprintf(why, size, "%s", problem == NULL ? "is up" : problem);
 	return problem == NULL;
 }
@@ -235,8 +235,8 @@ bool vip_waits(struct vip *vip)
 	if (!interface_state_waits(&vip->interface_state, platform_now())) {
 		if (vip->is_waiting && !vip->interface_state.has_own)
 			log_write(context->log, LEVEL_WARNING,
-			          "resource %s: interface %s has had no address of its own for %d "
-			          "s; adding %s anyway",
+			          "resource %s: interface %s has had no IP address of its own for "
+			          "%d s; adding the role's address %s anyway",
 			          vip->resource->config->name, vip->address.interface,
 			          INTERFACE_WAIT_S, vip->text);
 		vip->is_waiting = false;
@@ -244,8 +244,8 @@ bool vip_waits(struct vip *vip)
 	}
 	if (!vip->is_waiting)
 		log_write(context->log, LEVEL_INFO,
-		          "resource %s: %s waits up to %d s until interface %s has an address of "
-		          "its own again",
+		          "resource %s: before adding address %s, waiting up to %d s until "
+		          "interface %s has an address of its own again",
 		          vip->resource->config->name, vip->text, INTERFACE_WAIT_S,
 		          vip->address.interface);
 	vip->is_waiting = true;

@@ -51,7 +51,8 @@ static void log_reset(const struct vip *vip, const struct teardown *teardown)
 	const struct resource *resource = vip->resource;
 	if (teardown->error.code != CODE_OK)
 		log_write(resource->context->log, LEVEL_WARNING,
-		          "resource %s: %s; clients of %s may wait until their own timeout",
+		          "resource %s: %s; clients that were connected to address %s may hang "
+		          "until their own timeout",
 		          resource->config->name, teardown->error.text, vip->text);
 	else if (teardown->count > 0)
 		log_write(resource->context->log, LEVEL_INFO,

@@ -63,8 +63,8 @@ static enum code probe_ask_tcp(const struct probe_question *question, struct err
 	(void)snprintf(port, sizeof port, "%u", question->port);
 	int failed = uv_getaddrinfo(loop, &request, NULL, question->host, port, &hints);
 	if (failed != 0)
-		return error_set(error, CODE_NOT_FOUND, "cannot look up %s: %s", question->host,
-		                 uv_strerror(failed));
+		return error_set(error, CODE_NOT_FOUND, "cannot resolve host name %s: %s",
+		                 question->host, uv_strerror(failed));
 	failed = UV_EAI_NODATA;
 	for (const struct addrinfo *at = request.addrinfo; at != NULL && failed != 0;
 	     at = at->ai_next)
@@ -94,7 +94,8 @@ static enum code probe_ask_file(const struct probe_question *question, struct er
 	const struct span since = {(wall_clock_s() - changed) * 1000000000};
 	if (since.ns <= question->newer.ns)
 		return CODE_OK;
-	return error_set(error, CODE_INVALID, "the file was last changed %s ago, more than %s",
+	return error_set(error, CODE_INVALID,
+	                 "the file is stale: last changed %s ago, more than %s",
 	                 span_string(since).text, span_string(question->newer).text);
 }
 
@@ -127,7 +128,7 @@ static enum code probe_ask_ping(const struct probe_question *question, struct er
 		ping_target_format(&question->targets.items[i], text);
 		text_append_item(list, sizeof list, ", ", text);
 	}
-	return error_set(error, code, "no answer from %s within %ds", list, PING_LIMIT_S);
+	return error_set(error, code, "no ping answer from %s within %ds", list, PING_LIMIT_S);
 }
 
 /* --- all */
@@ -142,7 +143,8 @@ enum code probe_ask(enum probe_kind kind, const struct probe_question *question,
 	    [PROBE_KEY] = probe_ask_key, [PROBE_PING] = probe_ask_ping,
 	};
 	if (kinds[kind] == NULL)
-		return error_set(error, CODE_UNSUPPORTED,
-		                 "this probe is a command: run it directly");
+		return error_set(
+		    error, CODE_UNSUPPORTED,
+		    "this probe is a command, not a built-in probe: run the command directly");
 	return kinds[kind](question, error);
 }

@@ -74,7 +74,7 @@ static void conclude(struct node_probes *all)
 	if (why[0] != '\0')
 		penalty = resource->config->probe_weight;
 	else if (penalty == PENALTY_UNKNOWN && all->presence == PRESENCE_ARRIVED)
-		why = "its probes have not succeeded yet";
+		why = "the resource's probes have not succeeded on this node yet";
 	if (!ranks(all) && all->presence != PRESENCE_ABSENT)
 		set_fitness(resource, why);
 	if (penalty != resource->penalty ||

@@ -109,7 +109,8 @@ static void on_ended(void *context, const char *problem)
 	if (problem != NULL && !is_plain && strstr(problem, end.last_line) == NULL &&
 	    log_throttle_is_due(&run->throttle, problem))
 		log_output(resource->context->log, resource->config->name, LEVEL_INFO,
-		           "resource %s: probe: %s", resource->config->name, end.last_line);
+		           "resource %s: output of the failed probe: %s", resource->config->name,
+		           end.last_line);
 	task_kill(run->task); /* kills any processes that the probe left behind */
 	set_next(run, problem == NULL);
 	if (problem == NULL)
@@ -180,7 +181,8 @@ static void on_timer(void *context)
 	if (!is_late && !was_due)
 		return;
 	(void)snprintf(reason, sizeof reason,
-	               is_late ? "no answer within %s" : "killed, but still running after %s",
+	               is_late ? "no answer within %s"
+	                       : "the probe's process was killed, but is still running after %s",
 	               span_string(limit_of(run)).text);
 	answer(run, PROBE_FAILED, reason);
 }

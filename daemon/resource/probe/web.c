@@ -62,8 +62,8 @@ static enum code judge(const struct probe_question *question, const struct reply
                        unsigned status, struct error *error)
 {
 	if (question->status != 0 && status != question->status)
-		return error_set(error, CODE_INVALID, "HTTP status %u, not %u", status,
-		                 question->status);
+		return error_set(error, CODE_INVALID, "HTTP status %u instead of the expected %u",
+		                 status, question->status);
 	if (question->status == 0 && (status < 200 || status > 399))
 		return error_set(error, CODE_INVALID, "HTTP status %u", status);
 	if (question->match != NULL && !reply->is_found)

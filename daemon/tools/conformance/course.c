@@ -19,7 +19,7 @@
 static const struct cli_option driver_client = {
     .name = "--client",
     .value = "PROGRAM",
-    .help = "test client that writes to and reads from a copy"};
+    .help = "test client that writes and reads the replicated data"};
 
 enum {
 	ASK_AGAIN_MS = 100,
@@ -91,7 +91,8 @@ static enum code accept_status(struct course *course, uint8_t on,
 	course->last[on] = *status;
 	course->can_reside[on] = reader->can_reside;
 	if (status->state == COPY_STOPPED_PRIMARY && status->position == 0)
-		return error_set(error, CODE_INVALID, "state=stopped-primary needs a position");
+		return error_set(error, CODE_INVALID,
+		                 "the driver reported state=stopped-primary without a position");
 	if (status->state == COPY_BROKEN)
 		return error_set(error, CODE_INVALID, "state=broken: %s", reader->detail);
 	if (status->durable > status->position && runs)
@@ -101,11 +102,12 @@ static enum code accept_status(struct course *course, uint8_t on,
 	if (runs && status->position < course->highest_durable[on])
 		return error_set(error, CODE_INVALID,
 		                 "position=%" PRIu64 " is below the earlier durable=%" PRIu64
-		                 ", so failoverd would mistake the copy for a restored backup",
+		                 ", so failoverd would mistake the data for a restored backup",
 		                 status->position, course->highest_durable[on]);
 	if (runs && course->has_run && status->is_async != course->is_async)
-		return error_set(error, CODE_INVALID,
-		                 "`mode` differs from an earlier status; it must not change");
+		return error_set(
+		    error, CODE_INVALID,
+		    "the driver's `mode` differs from an earlier status; it must not change");
 	if (status->durable > course->highest_durable[on])
 		course->highest_durable[on] = status->durable;
 	course->has_run |= runs;
@@ -124,9 +126,11 @@ static enum code await_verb(struct course *course, const struct step *step, stru
 	if (run == NULL)
 		return CODE_SYSTEM;
 	if (!trial_wait(&course->trial, run, course->trial.limit))
-		return error_set(error, CODE_TIMEOUT, "%s did not finish within --timeout", verb);
+		return error_set(error, CODE_TIMEOUT,
+		                 "the driver's verb %s did not finish within --timeout", verb);
 	if (run->stage == RUN_ASKED || run->stage == RUN_ACKNOWLEDGED)
-		return error_set(error, CODE_INVALID, "the resident driver printed no `%s=` for %s",
+		return error_set(error, CODE_INVALID,
+		                 "the resident driver printed no `%s=` line in answer to verb %s",
 		                 run->stage == RUN_ASKED ? "verb" : "exit", verb);
 	const enum code code = status_reader_end(&run->reader, error);
 
@@ -135,7 +139,7 @@ static enum code await_verb(struct course *course, const struct step *step, stru
 	if (code == CODE_NOT_FOUND && (!run->end.exited || run->end.status != 0))
 		return error_set(error, CODE_INVALID, "%s failed: %s", verb,
 		                 run->lines.last[0] != '\0' ? run->lines.last
-		                                            : "it gave no reason");
+		                                            : "the driver printed no reason");
 	return code;
 }
 
@@ -184,8 +188,10 @@ static enum code run_process(struct course *course, const struct step *step,
 	course->has_started |= starts_server(order);
 	if (trial_finish(trial, run, starts_server(order)) && !starts_server(order) &&
 	    (code == CODE_OK || code == CODE_NOT_FOUND))
-		return error_set(&course->error, CODE_INVALID,
-		                 "%s left a process behind; only start may", verb_word(step->verb));
+		return error_set(
+		    &course->error, CODE_INVALID,
+		    "the driver's verb %s left a process running; only `start` may do that",
+		    verb_word(step->verb));
 	return code;
 }
 
@@ -212,9 +218,9 @@ static enum code ask_status(struct course *course, uint8_t on, uint32_t data)
 {
 	const enum code code = run_verb(course, &(struct step){.on = on}, data);
 
-	return code == CODE_NOT_FOUND
-	           ? error_set(&course->error, CODE_INVALID, "status printed no state")
-	           : code;
+	return code == CODE_NOT_FOUND ? error_set(&course->error, CODE_INVALID,
+	                                          "the driver's `status` printed no `state=` line")
+	                              : code;
 }
 
 /* Polls the status while `judge` returns CODE_TIMEOUT, up to the trial's timeout. */
@@ -268,16 +274,20 @@ static enum code judge_verb(struct course *course, const struct step *step)
 		                 allowed == (STOPPED | REPLICA) ? " or replica" : "");
 	if (status->state == COPY_STOPPED_PRIMARY && strcmp(reason_of(step), "lease-over") == 0)
 		return error_set(error, CODE_INVALID,
-		                 "state=stopped-primary is not allowed at the end of a lease");
+		                 "the driver must not report state=stopped-primary after a "
+		                 "demotion at the end of a lease");
 	if (status->data != course->trial.data)
 		return error_set(error, CODE_INVALID,
-		                 "the copy's id is not FAILOVERD_DATA_ID, %08" PRIx32,
+		                 "the data id that the driver reports is not the given "
+		                 "FAILOVERD_DATA_ID, %08" PRIx32,
 		                 course->trial.data);
 	if (status->state == COPY_REPLICA && step->verb != VERB_REBUILD && status->follows != other)
-		return error_set(error, CODE_INVALID, "`follows` has to name %s", expected);
+		return error_set(error, CODE_INVALID,
+		                 "`follows` in the driver's status has to name %s", expected);
 	if (status->state == COPY_PRIMARY && !status->is_async && step->verb != VERB_CHECKPOINT &&
 	    status->waits_for != member_bit(other))
-		return error_set(error, CODE_INVALID, "`waits-for` has to name %s", expected);
+		return error_set(error, CODE_INVALID,
+		                 "`waits-for` in the driver's status has to name %s", expected);
 	return CODE_OK;
 }
 
@@ -306,10 +316,10 @@ static enum code check_empty(struct course *course, uint8_t on)
 
 	if (code != CODE_OK || course->last[on].state == COPY_EMPTY)
 		return code;
-	return error_set(
-	    &course->error, CODE_INVALID,
-	    "state=%s; do the parameters name only scratch data? No other verb was run",
-	    copy_word(course->last[on].state));
+	return error_set(&course->error, CODE_INVALID,
+	                 "the driver reports state=%s instead of empty; do the parameters name "
+	                 "only scratch data? No other verb was run",
+	                 copy_word(course->last[on].state));
 }
 
 /* Checks that the primary, which `step` is on, reports its replica as caught up. */
@@ -319,9 +329,10 @@ static enum code judge_replica(struct course *course, const struct step *step)
 	const uint8_t replica = other_of(step->on);
 
 	if (!set_has(status->connected, replica))
-		return error_set(&course->error, CODE_TIMEOUT,
-		                 "the primary's status has no replica.%s",
-		                 name_of(course, replica));
+		return error_set(
+		    &course->error, CODE_TIMEOUT,
+		    "the primary's status has no replica.%s line, so the replica is not connected",
+		    name_of(course, replica));
 	if (status->confirmed[replica] < course->mark)
 		return error_set(&course->error, CODE_TIMEOUT,
 		                 "replica.%s=%" PRIu64 " does not reach position=%" PRIu64,
@@ -344,7 +355,8 @@ static enum code judge_absent(struct course *course, const struct step *step)
 	return course->last[step->on].connected == 0
 	           ? CODE_OK
 	           : error_set(&course->error, CODE_TIMEOUT,
-	                       "the primary's status still has replica.%s",
+	                       "the primary's status still has replica.%s although that replica "
+	                       "was stopped",
 	                       name_of(course, other_of(step->on)));
 }
 
@@ -362,7 +374,7 @@ static enum code check_serve(struct course *course, uint8_t on)
 		return CODE_SYSTEM;
 	if (!trial_wait(&course->trial, run, course->trial.limit) || run->stage != RUN_ANSWERED)
 		return error_set(&course->error, CODE_INVALID,
-		                 "the resident driver did not print `exit=0`");
+		                 "the resident driver did not print `exit=0` in answer to `serve`");
 	return ask_status(course, on, course->trial.data);
 }
 
@@ -378,7 +390,8 @@ static enum code check_other_position(struct course *course, uint8_t on)
 	const enum code code = ask_status(course, on, course->trial.data);
 
 	if (code == CODE_OK && course->last[on].state == COPY_PRIMARY)
-		return error_set(&course->error, CODE_INVALID, "it ignored FAILOVERD_POSITION");
+		return error_set(&course->error, CODE_INVALID,
+		                 "the driver's `promote` ignored FAILOVERD_POSITION");
 	return code;
 }
 
@@ -387,7 +400,8 @@ static enum code judge_killed(struct course *course, const struct step *step)
 	return copy_is_stopped(course->last[step->on].state)
 	           ? CODE_OK
 	           : error_set(&course->error, CODE_TIMEOUT,
-	                       "%s reports state=%s after all that `start` left was killed",
+	                       "%s still reports state=%s after all processes left by the driver's "
+	                       "`start` were killed",
 	                       name_of(course, step->on), copy_word(course->last[step->on].state));
 }
 
@@ -441,13 +455,16 @@ static enum code finish_client(struct course *course, struct trial_run *run)
 	if (run == NULL)
 		return CODE_SYSTEM;
 	if (!trial_wait(&course->trial, run, course->trial.limit))
-		code = error_set(&course->error, CODE_TIMEOUT, "the test client is still waiting");
+		code = error_set(&course->error, CODE_TIMEOUT,
+		                 "the test client did not finish within --timeout");
 	else if (!run->end.exited || run->end.status != 0)
-		code = error_set(&course->error, CODE_INVALID, "the client failed: %s",
+		code = error_set(&course->error, CODE_INVALID, "the test client failed: %s",
 		                 run->lines.last);
 	else if (run->sought != NULL && !run->has_sought)
-		code = error_set(&course->error, CODE_NOT_FOUND,
-		                 "the acknowledged write %s is lost", run->sought);
+		code = error_set(
+		    &course->error, CODE_NOT_FOUND,
+		    "the acknowledged write %s is lost: the test client cannot read it back",
+		    run->sought);
 	(void)trial_finish(&course->trial, run, false);
 	return code;
 }
@@ -464,9 +481,10 @@ static enum code check_blocked(struct course *course, uint8_t on)
 		return CODE_SYSTEM;
 	if (!trial_wait(&course->trial, course->blocked, span_ms(BLOCKED_MS)))
 		return CODE_OK;
-	return error_set(&course->error, CODE_INVALID,
-	                 "the write %s while the awaited replica was stopped",
-	                 course->blocked->end.status == 0 ? "was acknowledged" : "failed");
+	return error_set(
+	    &course->error, CODE_INVALID,
+	    "the write %s, but should have blocked while the synchronous replica was stopped",
+	    course->blocked->end.status == 0 ? "was acknowledged" : "failed");
 }
 
 static enum code check_released(struct course *course, uint8_t on)
@@ -481,7 +499,8 @@ static enum code check_released(struct course *course, uint8_t on)
 static enum code check_given_up(struct course *course, uint8_t on)
 {
 	if (check_released(course, on) == CODE_OK)
-		return error_set(&course->error, CODE_INVALID, "it was acknowledged");
+		return error_set(&course->error, CODE_INVALID,
+		                 "the blocked write was acknowledged, although no replica has it");
 	course->given_up = course->writes;
 	return CODE_OK;
 }
@@ -491,7 +510,8 @@ static enum code check_refused(struct course *course, uint8_t on)
 	const enum code code = finish_client(course, start_client(course, on, "write", "refused"));
 
 	if (code == CODE_OK)
-		return error_set(&course->error, CODE_INVALID, "it was acknowledged");
+		return error_set(&course->error, CODE_INVALID,
+		                 "the replica acknowledged the write");
 	return code == CODE_INVALID ? CODE_OK : code;
 }
 
@@ -530,20 +550,22 @@ static enum code check_unapplied(struct course *course, uint8_t on)
 	code = find_write(course, on, course->writes);
 	if (paused == CODE_OK && code == CODE_NOT_FOUND)
 		return CODE_OK;
-	return error_set(&course->error, CODE_UNSUPPORTED, "%s",
-	                 paused != CODE_OK ? "the client's `pause` failed"
-	                 : code == CODE_OK ? "the client's `pause` had no effect"
-	                                   : "the client cannot read from a replica");
+	return error_set(
+	    &course->error, CODE_UNSUPPORTED, "%s",
+	    paused != CODE_OK ? "the test client's `pause` action failed"
+	    : code == CODE_OK
+		? "the test client's `pause` had no effect: the replica still applied the write"
+		: "the test client cannot read from a replica");
 }
 
 /* --- the course */
 
 #define WRITE     .check = check_write, .title = "a write", .needs = CLIENT
-#define CAUGHT_UP .check = check_caught_up, .title = "its replica catches up"
+#define CAUGHT_UP .check = check_caught_up, .title = "the replica catches up with this primary"
 
 static const struct step steps[] = {
-    {ALPHA, .check = check_empty, .title = "it is empty"},
-    {BETA, .check = check_empty, .title = "it is empty"},
+    {ALPHA, .check = check_empty, .title = "the copy is empty"},
+    {BETA, .check = check_empty, .title = "the copy is empty"},
     {ALPHA, .verb = VERB_CREATE},
     {ALPHA, .verb = VERB_START},
     {ALPHA, .verb = VERB_PROMOTE},
@@ -558,10 +580,13 @@ static const struct step steps[] = {
 
     /* The replica is lost, and returns. */
     {BETA, .verb = VERB_STOP},
-    {ALPHA, .check = check_absent, .title = "its replica is gone", .needs = SYNC},
-    {ALPHA, .check = check_blocked, .title = "a write waits", .needs = SYNC | CLIENT},
+    {ALPHA, .check = check_absent, .title = "the primary reports that its replica is gone",
+     .needs = SYNC},
+    {ALPHA, .check = check_blocked, .title = "a write waits for the stopped replica",
+     .needs = SYNC | CLIENT},
     {ALPHA, .verb = VERB_WAIT_FOR, .needs = SYNC},
-    {ALPHA, .check = check_released, .title = "that write continues", .needs = SYNC | CLIENT},
+    {ALPHA, .check = check_released, .title = "the waiting write continues",
+     .needs = SYNC | CLIENT},
     {BETA, .verb = VERB_START},
     {BETA, .verb = VERB_FOLLOW, .with_other = true},
     {ALPHA, CAUGHT_UP},
@@ -577,14 +602,14 @@ static const struct step steps[] = {
     {ALPHA, .verb = VERB_START},
     {ALPHA, .verb = VERB_FOLLOW, .with_other = true},
     {BETA, CAUGHT_UP},
-    {BETA, .check = check_read, .title = "it has every write", .needs = CLIENT},
+    {BETA, .check = check_read, .title = "the new primary has every write", .needs = CLIENT},
     {BETA, WRITE},
 
     /* A takeover. */
     {BETA, CAUGHT_UP},
     {BETA, .verb = VERB_DEMOTE, .reason = "lease-over"},
     {ALPHA, .verb = VERB_PROMOTE},
-    {ALPHA, .check = check_read, .title = "it has every write", .needs = CLIENT},
+    {ALPHA, .check = check_read, .title = "the new primary has every write", .needs = CLIENT},
     {BETA, .verb = VERB_START, .with_other = true, .needs = SYNC | REWINDS},
     {BETA, .verb = VERB_FOLLOW, .with_other = true, .needs = SYNC | REWINDS},
     {ALPHA, CAUGHT_UP, .needs = SYNC | REWINDS},
@@ -592,20 +617,22 @@ static const struct step steps[] = {
     /* A demotion while a write waits. */
     {BETA, .verb = VERB_STOP},
     {ALPHA, .verb = VERB_WAIT_FOR, .with_other = true, .needs = SYNC},
-    {ALPHA, .check = check_blocked, .title = "a write waits", .needs = SYNC | CLIENT},
+    {ALPHA, .check = check_blocked, .title = "a write waits for the stopped replica",
+     .needs = SYNC | CLIENT},
     {ALPHA, .verb = VERB_DEMOTE, .reason = "shutdown"},
-    {ALPHA, .check = check_given_up, .title = "that write is given up", .needs = SYNC | CLIENT},
+    {ALPHA, .check = check_given_up, .title = "the waiting write fails after the demotion",
+     .needs = SYNC | CLIENT},
 
     /* The role starts again on the same node, and is restarted there. */
     {ALPHA, .verb = VERB_START},
     {ALPHA, .verb = VERB_PROMOTE},
     {ALPHA, WRITE},
     {ALPHA, .verb = VERB_DEMOTE, .reason = "shutdown"},
-    {ALPHA, .check = check_other_position, .title = "promote refuses another position",
-     .needs = STOPPED_PRIMARY},
+    {ALPHA, .check = check_other_position,
+     .title = "promote refuses an unexpected replication position", .needs = STOPPED_PRIMARY},
     {ALPHA, .verb = VERB_START, .needs = NO_STOPPED_PRIMARY},
     {ALPHA, .verb = VERB_PROMOTE},
-    {ALPHA, .check = check_read, .title = "it has every write", .needs = CLIENT},
+    {ALPHA, .check = check_read, .title = "the new primary has every write", .needs = CLIENT},
 
     /* Both servers crash, and only the replica returns. */
     {BETA, .verb = VERB_REBUILD, .with_other = true, .needs = SYNC},
@@ -613,12 +640,14 @@ static const struct step steps[] = {
     {BETA, .verb = VERB_FOLLOW, .with_other = true, .needs = SYNC},
     {ALPHA, CAUGHT_UP, .needs = SYNC},
     {ALPHA, .verb = VERB_WAIT_FOR, .with_other = true, .needs = SYNC},
-    {BETA, .check = check_unapplied, .title = "it has received more than it has applied",
-     .needs = SYNC | CLIENT},
-    {BETA, .check = check_killed, .title = "it is killed together with its primary", .needs = SYNC},
+    {BETA, .check = check_unapplied,
+     .title = "the replica has received a write that it has not applied", .needs = SYNC | CLIENT},
+    {BETA, .check = check_killed, .title = "the replica is killed together with its primary",
+     .needs = SYNC},
     {BETA, .verb = VERB_START, .needs = KILLED},
     {BETA, .verb = VERB_PROMOTE, .needs = KILLED},
-    {BETA, .check = check_read, .title = "it has every write", .needs = KILLED | CLIENT},
+    {BETA, .check = check_read, .title = "the new primary has every write",
+     .needs = KILLED | CLIENT},
     {BETA, .verb = VERB_STOP, .needs = SYNC},
     {ALPHA, .verb = VERB_STOP},
 };
@@ -679,12 +708,13 @@ static enum exit_code take_steps(struct course *course, const struct options *op
 		stop_servers(course);
 		return EXIT_REFUSED;
 	}
-	(void)printf("%s passes as %s driver%s; %s can be removed\n", options->operands[0],
-	             course->is_async ? "an asynchronous" : "a synchronous",
-	             course->client == NULL  ? ", but no write was tried without --client"
-	             : course->is_incomplete ? ", but the crash of a lagging replica was not tried"
-	                                     : "",
-	             options->operands[1]);
+	(void)printf(
+	    "%s passes as %s driver%s; the scratch directory %s can be removed\n",
+	    options->operands[0], course->is_async ? "an asynchronous" : "a synchronous",
+	    course->client == NULL  ? ", but writes were not tested, because --client was not given"
+	    : course->is_incomplete ? ", but the crash of a lagging replica could not be tested"
+				    : "",
+	    options->operands[1]);
 	return EXIT_DONE;
 }
 
@@ -696,8 +726,8 @@ static enum exit_code run_check_driver(const struct options *options)
 	for (int i = 2; i < options->operand_count; i++)
 		has_scratch |= strstr(options->operands[i], "%d") != NULL;
 	if (!has_scratch)
-		return command_misused(options,
-		                       "no parameter has %d, so the driver would use real data");
+		return command_misused(options, "no parameter contains %d (the scratch directory), "
+		                                "so the driver would use real data");
 	if (!value_is_absolute(options->operands[1]) ||
 	    (client != NULL && (!value_is_absolute(client) || strlen(client) >= CONFIG_PATH_BYTES)))
 		return command_misused(options, "DIRECTORY and --client must be absolute paths");
@@ -722,8 +752,9 @@ const struct subcommand command_check_driver = {
     .most = OPERANDS_MAX,
     .options = {&driver_client, &option_timeout},
     .run = run_check_driver,
-    .summary = "try a driver for replicated data, without a cluster",
-    .details = "Makes DIRECTORY, and runs two copies in it as this user. In the parameters, %d is "
-	       "the directory of each copy and %a its address. See failoverd-driver(7).",
+    .summary = "test a driver for replicated data, without a cluster",
+    .details =
+	"Creates DIRECTORY, and runs two copies of the data in it as this user. In the parameters, "
+        "%d is the directory of each copy and %a its address. See failoverd-driver(7).",
     .is_hidden = true,
 };

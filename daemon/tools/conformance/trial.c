@@ -162,7 +162,9 @@ struct trial_run *trial_request(struct driver_trial *trial, uint8_t instance,
 	resident->stage = RUN_ASKED;
 	if (platform_child_write(resident->child, request, strlen(request)))
 		return resident;
-	(void)error_set(error, CODE_INVALID, "the resident driver reads no more requests");
+	(void)error_set(
+	    error, CODE_INVALID,
+	    "cannot send a request to the resident driver: it no longer reads its input");
 	return NULL;
 }
 

@@ -255,7 +255,7 @@ void sheet_write(const struct sheet *sheet, const struct sink *sink)
 		return;
 	write_text(sink, "\n; What has no equivalent here, and what to do instead:\n;\n");
 	sink->write(sink->context, sheet->remarks, sheet->remarks_length);
-	(void)snprintf(last, sizeof last, "; - %u more, for which there is no room\n",
+	(void)snprintf(last, sizeof last, "; - %u more remarks are omitted for lack of room\n",
 	               sheet->remarks_left_out);
 	if (sheet->remarks_left_out > 0)
 		write_text(sink, last);

@@ -146,18 +146,20 @@ static enum code inspect_role(struct command_check *inspection, uint8_t r,
 	if (owns && binds(inspection, &known->move) &&
 	    role->claim.epoch == known->move.request.follows)
 		return error_set(inspection->error, CODE_INVALID,
-		                 "%s still owns %s at epoch %" PRIu64 " after \"move %s\"",
+		                 "%s still owns role %s at epoch %" PRIu64 " after \"move %s\"",
 		                 own_name(inspection), name, role->claim.epoch, name);
 	if (!binds(inspection, &known->wanted) ||
 	    role->record.counter > known->wanted.request.follows)
 		return CODE_OK;
 	if (owns)
-		return error_set(inspection->error, CODE_INVALID,
-		                 "%s owns %s and does not know of \"%s %s\"", own_name(inspection),
-		                 name, action, name);
+		return error_set(
+		    inspection->error, CODE_INVALID,
+		    "%s owns role %s and does not know of the acknowledged command \"%s %s\"",
+		    own_name(inspection), name, action, name);
 	if (!may_be_known(inspection, known))
 		return error_set(inspection->error, CODE_INVALID,
-		                 "no member knows of the command \"%s %s\" any more", action, name);
+		                 "no member knows of the acknowledged command \"%s %s\" any more",
+		                 action, name);
 	return CODE_OK;
 }
 
@@ -197,7 +199,8 @@ static enum code acknowledged_check(struct acknowledged *all, const struct playe
 		*pause = (struct acknowledgement){0};
 	if (binds(&inspection, pause) && m->pause_counter <= pause->request.follows)
 		return error_set(error, CODE_INVALID,
-		                 "%s does not know of \"%s %s\"; was its state file replaced?",
+		                 "%s does not know of the acknowledged command \"%s %s\"; was its "
+		                 "state file replaced?",
 		                 own_name(&inspection), request_word(pause->request.kind),
 		                 own_name(&inspection));
 	return CODE_OK;
@@ -326,7 +329,8 @@ static void started(struct inspection *inspection, struct audit_role *role, uint
 		note_rival(other, inspection->member, epoch, inspection->now_ns);
 	}
 	if (role->is_stopped)
-		violated(inspection, "a command was lost: %s starts on %s after it was stopped",
+		violated(inspection,
+		         "a command was lost: role %s starts on %s after an operator stopped it",
 		         role->name, inspection->audit->names[inspection->member]);
 	*reign =
 	    (struct audit_reign){.may_be_up = true, .epoch = epoch, .until_ns = inspection->now_ns};
@@ -353,8 +357,8 @@ static void taken(struct inspection *inspection, struct audit_role *role, uint64
 
 	if (epoch < role->epoch || (epoch == role->epoch && role->owner != self))
 		violated(inspection,
-		         "epochs do not grow: %s acquires %s at epoch %" PRIu64
-		         ", which was at %" PRIu64,
+		         "epochs do not grow, although they must with each new owner: %s acquires "
+		         "role %s at epoch %" PRIu64 ", but the role was already at epoch %" PRIu64,
 		         inspection->audit->names[inspection->member], role->name, epoch,
 		         role->epoch);
 	role->epoch = epoch;
@@ -469,7 +473,8 @@ static void inspect_step(struct inspection *inspection)
 	const struct event *event = &player->entry.event;
 
 	if (player->effects.broken != NULL)
-		violated(inspection, "internal error of %s: the invariant \"%s\" is broken",
+		violated(inspection,
+		         "internal error in failoverd on member %s: the invariant \"%s\" is broken",
 		         inspection->audit->names[inspection->member], player->effects.broken);
 	for (unsigned i = 0; i < ROLES_MAX; i++)
 		meet_rival(inspection, &inspection->audit->roles[i]);

@@ -146,8 +146,8 @@ static enum code read_through(struct player *player, struct clocks *clocks, stru
 	player->only_reads = false;
 	if (code != CODE_OK && !player->is_of_this_version)
 		return error_set(error, code,
-		                 "failoverd %s cannot read what failoverd %s recorded: use that "
-		                 "version",
+		                 "failoverd %s cannot read a recording made by failoverd %s: "
+		                 "replay it with that version",
 		                 FAILOVERD_VERSION, player->version);
 	return code;
 }
@@ -201,7 +201,8 @@ enum code merge_open(struct merge *merge, const char *const *paths, unsigned cou
 
 	*merge = (struct merge){0};
 	if (count > MERGE_FILES_MAX)
-		return error_set(error, CODE_TOO_LARGE, "at most %d recordings at a time",
+		return error_set(error, CODE_TOO_LARGE,
+		                 "too many files: at most %d recordings can be replayed at a time",
 		                 MERGE_FILES_MAX);
 	for (unsigned i = 0; code == CODE_OK && i < count; i++) {
 		code = open_file(&merge->players[i], paths[i], error);

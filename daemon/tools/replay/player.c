@@ -131,7 +131,8 @@ enum code player_open(struct player **player, const uint8_t *bytes, size_t lengt
 	made->length = length;
 	code = player_rewind(made, error);
 	if (code == CODE_OK && made->has_ended)
-		code = error_set(error, CODE_INVALID, "this is not a recording");
+		code = error_set(error, CODE_INVALID,
+		                 "this file is not a recording of failoverd's decisions");
 	if (code != CODE_OK) {
 		player_close(made);
 		return code;

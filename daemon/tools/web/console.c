@@ -132,7 +132,7 @@ static enum MHD_Result answer_run(struct local_console *console, struct console_
 		                 error.text);
 	if (console->is_ending)
 		return send_text(call, MHD_HTTP_SERVICE_UNAVAILABLE,
-		                 "the console is ending; start it again");
+		                 "the web console is shutting down; start it again");
 	struct MHD_Response *response = jobs_start(console->jobs, &words, call->connection);
 	if (response == NULL)
 		return send_text(call, MHD_HTTP_SERVICE_UNAVAILABLE,
@@ -176,17 +176,19 @@ static enum MHD_Result answer(struct local_console *console, struct console_call
 	const char *host = header(call, "Host");
 
 	if (!session_is_local(host))
-		return send_text(
-		    call, MHD_HTTP_MISDIRECTED_REQUEST,
-		    "the console answers only as localhost or under a loopback address");
+		return send_text(call, MHD_HTTP_MISDIRECTED_REQUEST,
+		                 "request refused: the web console answers only as localhost or "
+		                 "under a loopback address");
 	if (need >= NEEDS_ORIGIN &&
 	    session_is_foreign(host, header(call, "Origin"), header(call, "Sec-Fetch-Site")))
-		return send_text(call, MHD_HTTP_FORBIDDEN,
-		                 "the console answers only requests from its own page");
+		return send_text(
+		    call, MHD_HTTP_FORBIDDEN,
+		    "request refused: the web console answers only requests from its own page");
 	if (need >= NEEDS_SESSION &&
 	    !session_admits(&console->session, header(call, "Authorization"), platform_now()))
-		return send_text(call, MHD_HTTP_UNAUTHORIZED,
-		                 "there is no such session; start the console again");
+		return send_text(
+		    call, MHD_HTTP_UNAUTHORIZED,
+		    "the web console does not know this session; start the console again");
 	if (route == NULL)
 		return send_text(call, MHD_HTTP_NOT_FOUND, "the console has no such page");
 	return route->answer(console, call);
@@ -203,7 +205,8 @@ enum MHD_Result local_console_answer(struct local_console *console, struct conso
 		const char *announced = header(call, "Content-Length");
 
 		if (announced != NULL && strtoul(announced, NULL, 10) > WORDS_BODY_BYTES)
-			return send_text(call, TOO_LARGE, "the request is too long");
+			return send_text(call, TOO_LARGE,
+			                 "the request is too long for the web console");
 		*call->request = calloc(1, sizeof *body);
 		return *call->request != NULL ? MHD_YES : MHD_NO;
 	}
@@ -241,7 +244,8 @@ static void end(struct local_console *console)
 		(void)fputs("failoverd-web: the console has ended\n", stderr);
 	else
 		(void)fprintf(stderr, "failoverd-web: the console has ended: %s for %s\n",
-		              session->is_open ? "it was idle" : "nobody opened its address",
+		              session->is_open ? "it was idle"
+		                               : "nobody opened its link in a browser",
 		              span_string(session_limit(session)).text);
 	(void)fflush(stderr);
 	_Exit(EXIT_DONE);
@@ -289,7 +293,8 @@ enum code local_console_open(struct local_console **console, struct site *site,
 	const unsigned endings = HOST_STOP | HOST_INTERRUPT | HOST_RELOAD;
 
 	if (client_check_commands(options->run_dir, error) != CODE_OK)
-		return error_wrap(error, "the console needs the right to give commands");
+		return error_wrap(
+		    error, "the web console needs permission to send commands to the daemon");
 	struct local_console *made = *console = calloc(1, sizeof *made);
 
 	if (made == NULL || sodium_init() < 0 || uv_mutex_init(&made->lock) != 0 ||
@@ -323,12 +328,13 @@ enum code local_console_begin(struct local_console *console, const char *authori
 
 	(void)snprintf(url, sizeof url, "http://%s/#token=%s", authority, console->session.token);
 	(void)fprintf(stderr,
-	              "failoverd-web: this address opens the console once, with the rights of %s. "
-	              "The console ends when it has been idle for %s, or with Ctrl-C.\n",
+	              "failoverd-web: this link opens the console once, with the rights of user "
+	              "%s. The console ends when it has been idle for %s, or with Ctrl-C.\n",
 	              console->user, span_string(console->session.idle).text);
 	if (option_is_set(console->options, &web_open) &&
 	    console_open_browser(&console->loop, url, console->redirect, error) != CODE_OK)
-		(void)fprintf(stderr, "failoverd-web: %s; open the address yourself\n",
+		(void)fprintf(stderr,
+		              "failoverd-web: %s; open the console's link in a browser yourself\n",
 		              error->text);
 	(void)fflush(stderr);
 	(void)printf("%s\n", url);

@@ -306,7 +306,8 @@ static enum code find_program(char program[FILE_PATH_BYTES], struct error *error
 	failed = file_stat(program, &facts);
 	if (failed != 0)
 		return error_set(error, CODE_NOT_FOUND,
-		                 "%s: %s: the console needs failoverd in its own directory",
+		                 "%s: %s: the web console needs the failoverd program in the same "
+		                 "directory as failoverd-web",
 		                 program, uv_strerror(failed));
 	return CODE_OK;
 }

@@ -345,7 +345,9 @@ static enum code begin_serving(struct web *web, const char *listen, struct error
 	const bool waits = lacks_address(listen, error);
 
 	if (waits) {
-		(void)fprintf(stderr, "failoverd-web: %s: waiting for it\n", error->text);
+		(void)fprintf(stderr,
+		              "failoverd-web: %s: waiting for the listening address to appear\n",
+		              error->text);
 		(void)fflush(stderr);
 		platform_run_as_service();
 	}
@@ -386,8 +388,9 @@ static enum code begin(struct web *web, const struct options *options, struct er
 	const bool is_console = option_is_set(options, &web_console);
 
 	if (is_console && option_is_set(options, &web_hosts))
-		return error_set(error, CODE_INVALID,
-		                 "--hosts is not for the console, which answers only on loopback");
+		return error_set(
+		    error, CODE_INVALID,
+		    "--hosts cannot be used with --console, which answers only on loopback");
 	if (!is_console && (option_is_set(options, &web_open) || option_is_set(options, &web_idle)))
 		return error_set(error, CODE_INVALID, "--open and --idle need --console");
 	if (site_open(&web->site, option_text(options, &web_hosts), options->run_dir, error) !=

@@ -107,7 +107,7 @@ def test_a_standby_without_the_agent_is_not_ready_but_tries_as_the_last_node(clu
         return member.status()["roles"][0]["nodes"][1]
 
     until(lambda: beta_seen_by(cluster.alpha)["reason"] == "resource-unfit", "beta is not ready")
-    assert beta_seen_by(cluster.beta)["detail"] == "ocf:lab:absent is not installed"
+    assert beta_seen_by(cluster.beta)["detail"] == "agent ocf:lab:absent is not installed"
     until(lambda: beta_seen_by(cluster.alpha)["detail"], "alpha knows why")
     result = cluster.alpha.ask("move", "web", "beta")
     assert result.returncode == REFUSED and "ocf:lab:absent is not installed" in result.stderr

@@ -130,7 +130,7 @@ START_TEST(a_process_that_died_while_nobody_watched_is_started_again_in_place)
 	take_over(stage);
 	stage_until(stage, db_runs_again, "db runs again");
 	ck_assert_uint_eq(stage->roles[0].failed, 0);
-	ck_assert(stage_logged(stage, "ended with unknown status"));
+	ck_assert(stage_logged(stage, "exited with an unknown status"));
 	stage_release(stage, 0, 1, true);
 	stage_close(stage);
 }

@@ -59,7 +59,7 @@ def test_a_port_is_open_or_says_why_not():
         assert probe("tcp", f"[::1]:{port}") == (DONE, "ok")
     assert probe("tcp", f"127.0.0.1:{free_port()}") == (REFUSED, "connection refused")
     code, text = probe("tcp", "no-such-host.invalid:80")
-    assert code == REFUSED and text.startswith("cannot look up no-such-host.invalid: ")
+    assert code == REFUSED and text.startswith("cannot resolve host name no-such-host.invalid: ")
 
 
 @pytest.mark.ci
@@ -205,7 +205,7 @@ def serving(serve, context=None):
         (reply("", "302 Found"), [], "ok"),
         (reply("no", "500 Internal Server Error"), [], "HTTP status 500"),
         (reply("no", "404 Not Found"), ["status", "404"], "ok"),
-        (reply("all is well"), ["status", "204"], "HTTP status 200, not 204"),
+        (reply("all is well"), ["status", "204"], "HTTP status 200 instead of the expected 204"),
         (reply("all is well"), ["match", "is well"], "ok"),
         (reply("all is well"), ["match", "sick"], "HTTP status 200 without the expected text"),
         (reply("sick", "503 Busy"), ["match", "sick", "status", "503"], "ok"),

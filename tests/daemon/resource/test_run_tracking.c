@@ -105,7 +105,8 @@ START_TEST(what_has_no_place_in_the_ledger_is_not_started)
 		stage->now = &stage->roles[role];
 		runner_start(stage->runner, role, 1);
 		stage_until(stage, is_failed, "the role fails");
-		ck_assert_ptr_nonnull(strstr(stage->now->why, "the guard has no room"));
+		ck_assert_ptr_nonnull(
+		    strstr(stage->now->why, "the guard process cannot track more than"));
 		stage_release(stage, role, 1, false);
 	}
 	ck_assert(!stage_has_address("10.9.0.100"));
@@ -218,7 +219,7 @@ START_TEST(what_the_guard_ended_comes_back_only_with_the_right_to_act)
 	strike(stage, 0);
 	ck_assert(!stage_has_address("10.9.0.100"));
 	ck_assert(!stage_is_alive(pid));
-	stage_until_logged(stage, "was killed by the guard when the lease expired");
+	stage_until_logged(stage, "was killed by the guard process when the role's lease expired");
 	stage_for(stage, 400);
 	ck_assert(!stage_has_address("10.9.0.100"));
 	ck_assert(!stage_view(stage, "db").has_pid);

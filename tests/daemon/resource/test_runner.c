@@ -283,8 +283,8 @@ START_TEST(an_address_somebody_removes_is_put_back_however_often)
 		ck_assert(!stage_has_address("10.9.0.100"));
 		stage_until(stage, has_address, "the address is back");
 	}
-	ck_assert(stage_logged(
-	    stage, "another program removed 10.9.0.100; restored; the program was process"));
+	ck_assert(stage_logged(stage, "another program removed 10.9.0.100; restored the address; "
+	                              "the program that removed it was process"));
 	ck_assert_uint_eq(stage_view(stage, "ip").restarts, 0);
 	ck_assert_uint_eq(stage_view(stage, "ip").repairs.total, 12);
 	ck_assert_uint_eq(stage->roles[0].failed, 0);

@@ -369,7 +369,7 @@ START_TEST(output_beyond_the_rate_is_left_out_and_does_not_block_the_child)
 	stage_start(stage, 0, 1);
 	ck_assert(stage_logged(stage, "resource app: 1\n"));
 	ck_assert(!stage_logged(stage, "resource app: 100000\n"));
-	ck_assert(stage_logged(stage, "lines of output omitted"));
+	ck_assert(stage_logged(stage, "lines of its output were not logged"));
 	ck_assert(stage_logged(stage, "resource app: done\n"));
 	stage_release(stage, 0, 1, false);
 	stage_close(stage);

@@ -129,7 +129,7 @@ START_TEST(a_role_whose_interface_becomes_a_part_of_a_bridge_is_not_possible_her
 	net_fixture_ip("link add br0 type bridge");
 	net_fixture_ip("link set left0 master br0");
 	stage_until(stage, stage_is_unfit, "the role cannot be here");
-	ck_assert_ptr_nonnull(strstr(stage->roles[0].unfit_why, "is part of another interface"));
+	ck_assert_ptr_nonnull(strstr(stage->roles[0].unfit_why, "is a port of another interface"));
 	net_fixture_ip("link set left0 nomaster");
 	stage_until(stage, stage_is_fit, "it is an interface of its own again");
 	stage_release(stage, 0, 1, false);
@@ -162,7 +162,9 @@ START_TEST(another_link_address_is_announced)
 	int ear = net_fixture_listen("right0");
 	net_fixture_ip("link set left0 address 02:00:00:00:00:99");
 	ck_assert(is_announced_from(stage, ear, mac));
-	ck_assert(stage_logged(stage, "interface left0 has changed; announcing 10.9.0.100 again"));
+	ck_assert(stage_logged(
+	    stage,
+	    "interface left0 has changed; announcing address 10.9.0.100 to the network again"));
 	ck_assert_uint_eq(stage_view(stage, "ip").restarts, 0);
 	stage_release(stage, 0, 1, false);
 	close(ear);
@@ -173,7 +175,7 @@ END_TEST
 static bool is_waiting(struct stage *stage)
 {
 	return !stage_is_fit(stage) &&
-	       strstr(stage->roles[0].unfit_why, "has no address of its own yet") != NULL;
+	       strstr(stage->roles[0].unfit_why, "has no IP address of its own yet") != NULL;
 }
 
 static bool is_here(struct stage *stage)
@@ -238,7 +240,8 @@ START_TEST(an_address_comes_back_after_the_hosts_own_and_not_before)
 	stage_until(stage, is_waiting, "it waits");
 	stage_for(stage, 100);
 	ck_assert(!stage_has_address("10.9.0.100"));
-	ck_assert(stage_logged(stage, "10.9.0.100 waits up to 30 s until interface left0 has"));
+	ck_assert(stage_logged(stage,
+	                       "address 10.9.0.100, waiting up to 30 s until interface left0 has"));
 	net_fixture_ip("address add 10.9.0.1/24 dev left0");
 	stage_until(stage, is_here, "it is back");
 	ck_assert_uint_eq(stage->roles[0].failed, 0);
@@ -279,7 +282,7 @@ START_TEST(where_the_host_never_had_an_address_nothing_waits)
 	stage_start(stage, 0, 1);
 	lose_everything(stage);
 	stage_until(stage, is_here, "it is back");
-	ck_assert(!stage_logged(stage, "waits up to"));
+	ck_assert(!stage_logged(stage, "waiting up to"));
 	stage_release(stage, 0, 1, false);
 	stage_close(stage);
 }

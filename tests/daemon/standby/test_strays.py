@@ -201,7 +201,7 @@ def test_a_role_that_comes_during_the_stop_of_a_stray_starts_after_it(scene):
 def test_a_status_that_hangs_fails_or_lies_on_a_standby_holds_up_nothing(scene):
     scene.touch("beta.disk.status-fails", "beta.db.status-lies")
     cluster = scene.write().start()
-    scene.all_say("problems", "still runs after its stop")
+    scene.all_say("problems", "still runs after being stopped")
     scene.touch("beta.app.status-hangs")
     scene.wait_asked("beta", "db")
     assert set(scene.acts("beta")) == {"stop db", "stopped db"}

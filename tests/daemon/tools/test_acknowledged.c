@@ -72,11 +72,12 @@ static const struct {
 	enum request_kind kind;
 	const char *text;
 } losses[] = {
-    {REQUEST_STOP, "beta owns web and does not know of \"stop web\""},
-    {REQUEST_START, "beta owns web and does not know of \"start web\""},
-    {REQUEST_MOVE, "beta still owns web at epoch 4 after \"move web\""},
-    {REQUEST_PAUSE, "beta does not know of \"pause beta\""},
-    {REQUEST_RESUME, "beta does not know of \"resume beta\""},
+    {REQUEST_STOP, "beta owns role web and does not know of the acknowledged command \"stop web\""},
+    {REQUEST_START,
+     "beta owns role web and does not know of the acknowledged command \"start web\""},
+    {REQUEST_MOVE, "beta still owns role web at epoch 4 after \"move web\""},
+    {REQUEST_PAUSE, "beta does not know of the acknowledged command \"pause beta\""},
+    {REQUEST_RESUME, "beta does not know of the acknowledged command \"resume beta\""},
 };
 
 START_TEST(a_lost_command_is_found)
@@ -111,9 +112,8 @@ START_TEST(a_start_is_lost_when_the_last_member_forgets_it)
 	ck_assert(step(scene, ALPHA));
 	fall_back(&scene->players[BETA].member, CLAIM_NONE);
 	ck_assert(!step(scene, BETA));
-	ck_assert_str_eq(
-	    scene->audit.violation,
-	    "a command was lost: no member knows of the command \"start web\" any more");
+	ck_assert_str_eq(scene->audit.violation, "a command was lost: no member knows of the "
+	                                         "acknowledged command \"start web\" any more");
 	free(scene);
 }
 END_TEST

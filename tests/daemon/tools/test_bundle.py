@@ -51,8 +51,11 @@ def test_what_cannot_be_read_is_named(bundle, tmp_path):
     (tmp_path / "failoverd.ini").write_text("[cluster]\nnmae = ledger\n")
     result = bundle()
     assert result.returncode == DONE
-    assert f"left out: {tmp_path}/state/journal.jsonl: " in result.stderr
-    assert f"left out: {tmp_path}/failoverd.ini: it has errors" in result.stderr
+    assert f"left out of the archive: {tmp_path}/state/journal.jsonl: " in result.stderr
+    assert (
+        f"left out of the archive: {tmp_path}/failoverd.ini: the configuration has errors"
+        in result.stderr
+    )
     assert "recording" not in result.stderr
     with tarfile.open(tmp_path / "incident.tar") as tar:
         assert tar.getnames() == ["incident/here/host.txt", "incident/here/recording"]
@@ -107,7 +110,7 @@ def test_a_command_fetches_the_recordings_of_the_others(bundle, cluster, tmp_pat
     assert {name: found[f"beta/{name}"] for name in there} == there
     assert b"failoverd " in found["beta/host.txt"]
     assert {name.split("/")[0] for name in found} == {"beta"}
-    assert "w1: no route" in result.stderr and "left out: the recordings of w1" in result.stderr
+    assert "w1: no route" in result.stderr and "recordings of w1 could not be" in result.stderr
     assert "recordings of beta" not in result.stderr
 
 
@@ -122,7 +125,7 @@ def test_only_whole_files_with_known_names_are_taken(bundle, cluster, tmp_path, 
     (tmp_path / "sent").write_bytes((tmp_path / "sent").read_bytes()[:length])
     result, found = fetch(bundle, cluster, tmp_path, f"cat {tmp_path}/sent")
     assert set(found) == ({"beta/recording", "w1/recording"} if is_whole else set())
-    assert ("left out: the recordings of beta" in result.stderr) != is_whole
+    assert ("the recordings of beta could not be fetched" in result.stderr) != is_whole
 
 
 def test_a_command_that_reaches_the_same_host_for_all_is_refused(bundle, tmp_path):

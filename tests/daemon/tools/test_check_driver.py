@@ -96,9 +96,11 @@ def check(path, driver=("", ""), client=("", ""), texts=(EXAMPLE, CLIENT)):
 def test_the_example_of_the_manual_passes(tmp_path):
     result = check(tmp_path)
     assert result.code == DONE and "passes as a synchronous driver," in result.out, result.text
-    assert "ok     alpha: a write waits\n" in result.out
-    assert re.search("^unmet  beta: .*`pause` had no effect$", result.out, re.M)
-    assert "the crash of a lagging replica was not tried" in result.out
+    assert "ok     alpha: a write waits for the stopped replica\n" in result.out
+    assert re.search(
+        "^unmet  beta: .*`pause` had no effect: .* applied the write$", result.out, re.M
+    )
+    assert "the crash of a lagging replica could not be tested" in result.out
 
 
 def test_only_the_start_after_a_takeover_may_rewind(tmp_path):
@@ -121,14 +123,22 @@ def test_a_driver_with_every_optional_feature_passes(tmp_path):
         (
             "touch $me.relay",
             ": >$me.relay",
-            r"beta: it has every write: the acknowledged write \w+ is lost",
+            r"beta: the new primary has every write: the acknowledged write \w+ is lost",
         ),
         ("echo exit=0", "exit 0", "alpha: serve: the resident driver did not print `exit=0`"),
         ('echo "verb=$line"; ', "", "alpha: serve: the resident driver printed no `verb=`"),
         ("*=*) export", "*PRIMARY=*) ;; *=*) export", "alpha: follow: "),
-        ("test $FAILOVERD_POSITION = 1; ", "", "alpha: promote refuses another position: it ign"),
+        (
+            "test $FAILOVERD_POSITION = 1; ",
+            "",
+            "alpha: promote refuses an unexpected replication position: the driver's `promote` ign",
+        ),
         ('; "$0" start >/dev/null', "", "alpha: promote: state=stopped-primary; expected primary"),
-        ("= lease-over", "= never", "beta: demote: state=stopped-primary is not allowed"),
+        (
+            "= lease-over",
+            "= never",
+            "beta: demote: the driver must not report state=stopped-primary",
+        ),
     ],
 )
 def test_a_fault_in_an_optional_feature_is_named(tmp_path, old, new, line):
@@ -139,38 +149,64 @@ def test_a_fault_in_an_optional_feature_is_named(tmp_path, old, new, line):
 @pytest.mark.parametrize(
     "old, new, line",
     [
-        ("case $1 in", "exit 0\ncase $1 in", "alpha: it is empty: status printed no state"),
+        (
+            "case $1 in",
+            "exit 0\ncase $1 in",
+            "alpha: the copy is empty: the driver's `status` printed no `state=` line",
+        ),
         (
             "echo state=empty",
             "echo state=void",
-            "alpha: it is empty: printed an invalid value for status key 'state'",
+            "alpha: the copy is empty: printed an invalid value for status key 'state'",
         ),
-        ('put id "$FAILOVERD_DATA_ID"', "put id 0000abcd", "alpha: create: the copy's id is not"),
+        (
+            'put id "$FAILOVERD_DATA_ID"',
+            "put id 0000abcd",
+            "alpha: create: the data id that the driver reports is not",
+        ),
         (
             'mv "$me.id" "$me.old"',
             "echo it exists; exit 1",
             "alpha: create, when repeated: create failed: it exists",
         ),
-        ("start)\n", "start)\nsleep 1000\n", "alpha: start: start did not finish within --timeout"),
+        (
+            "start)\n",
+            "start)\nsleep 1000\n",
+            "alpha: start: the driver's verb start did not finish within --timeout",
+        ),
         (
             "start)\n\tput mode state=replica",
             "start)\n\tput mode state=primary",
             "alpha: start: state=primary; expected replica",
         ),
         ("stop) stop", "stop) :", "beta: stop: state=replica; expected stopped"),
-        ("stop) stop", "stop) stop; sleep 1000 & :", "beta: stop: stop left a process behind"),
-        ("follows=$FAILOVERD_PRIMARY", "", "beta: follow: `follows` has to name alpha"),
-        ("waits-for=$FAILOVERD_WAIT_FOR", "", "alpha: wait-for: `waits-for` has to name beta"),
+        (
+            "stop) stop",
+            "stop) stop; sleep 1000 & :",
+            "beta: stop: the driver's verb stop left a process running",
+        ),
+        (
+            "follows=$FAILOVERD_PRIMARY",
+            "",
+            "beta: follow: `follows` in the driver's status has to name alpha",
+        ),
+        (
+            "waits-for=$FAILOVERD_WAIT_FOR",
+            "",
+            "alpha: wait-for: `waits-for` in the driver's status has to name beta",
+        ),
         (
             "echo position=0",
             "echo position=7",
-            "alpha: its replica catches up: replica.beta=0 does not reach position=7",
+            "alpha: the replica catches up with this primary: "
+            "replica.beta=0 does not reach position=7",
         ),
         ("echo position=0", "echo position=0; echo durable=1", "alpha: start: durable=1 is beyond"),
         (
             ' && runs "$node"',
             "",
-            "alpha: its replica is gone: the primary's status still has replica.beta",
+            "alpha: the primary reports that its replica is gone: "
+            "the primary's status still has replica.beta",
         ),
         (
             "demote) put mode state=replica",
@@ -190,16 +226,28 @@ def test_a_fault_of_the_driver_is_named(tmp_path, old, new, line):
         (
             "grep -qx",
             "test $2 != refused || exit 0; grep -qx",
-            "beta: the replica refuses a write: it was acknowledged",
+            "beta: the replica refuses a write: the replica acknowledged the write",
         ),
-        ("sleep 0.05", "break", "alpha: a write waits: the write was acknowledged while"),
+        (
+            "sleep 0.05",
+            "break",
+            "alpha: a write waits for the stopped replica: the write was acknowledged, but should",
+        ),
         (
             "sleep 0.05",
             "sleep 1000",
-            "alpha: that write continues: the test client is still waiting",
+            "alpha: the waiting write continues: the test client did not finish",
         ),
-        ("grep -q =", ": ", "alpha: that write is given up: it was acknowledged"),
-        (">>words", ">words", r"beta: it has every write: the acknowledged write \w+ is lost"),
+        (
+            "grep -q =",
+            ": ",
+            "alpha: the waiting write fails after the demotion: the blocked write was acknowledged",
+        ),
+        (
+            ">>words",
+            ">words",
+            r"beta: the new primary has every write: the acknowledged write \w+ is lost",
+        ),
     ],
 )
 def test_a_broken_promise_about_writes_is_named(tmp_path, old, new, line):

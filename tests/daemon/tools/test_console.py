@@ -243,7 +243,7 @@ def test_another_user_neither_learns_the_token_nor_blocks_the_console(alpha, des
 @needs_root
 def test_root_gets_no_browser(alpha, desktop):
     with Console(alpha, "--open", wrapper=desktop[0]) as console:
-        assert "refusing to start a browser as root; open the address yourself" in console.log
+        assert "as root; open the console's link in a browser yourself" in console.log
 
 
 @needs_root
@@ -293,7 +293,7 @@ def outlast(alpha, idle):
     """Waits for the end of a console that is started now."""
     with Console(alpha, "--idle", idle) as unused:
         assert unused.process.wait(PATIENCE) == DONE
-        assert f"nobody opened its address for {idle}" in unused.log
+        assert f"nobody opened its link in a browser for {idle}" in unused.log
 
 
 def invitations(response):

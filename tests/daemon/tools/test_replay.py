@@ -58,7 +58,7 @@ def test_a_step_waits_for_enter():
 @pytest.mark.ci
 def test_an_audit_is_of_everything():
     result = failoverd("replay", "--audit", "--role", "web", *RECORDINGS)
-    assert result.code == USAGE and "--audit excludes --role" in result.err
+    assert result.code == USAGE and "--audit cannot be combined with --role" in result.err
 
 
 @pytest.mark.parametrize("words", ["replay", "bundle -", "import wsfc -", "status", "runs", ""])
@@ -81,7 +81,10 @@ def test_an_audit_names_the_members_that_it_does_not_cover():
         "replay", "--audit", INCIDENT / "alpha.recording", INCIDENT / "gamma.recording"
     )
     assert result.code == DONE
-    assert result.err == "failoverd: replay: no recording of beta: its decisions are not checked\n"
+    assert result.err == (
+        "failoverd: replay: no recording of beta was given, "
+        "so that member's decisions are not checked\n"
+    )
 
 
 @pytest.mark.parametrize("command", ["replay", "replay --audit"])
@@ -95,7 +98,7 @@ def test_a_recording_that_cannot_be_read_names_its_version(command, tmp_path):
     (tmp_path / "recording").write_bytes(whole[:8] + head + checksum + body)
     result = failoverd(*command.split(), tmp_path / "recording")
     assert result.code == REFUSED
-    assert "cannot read what failoverd 9.9.9 recorded: use that version" in result.err
+    assert "a recording made by failoverd 9.9.9: replay it with that version" in result.err
 
 
 @pytest.mark.parametrize("option", ["--since", "--until"])
@@ -136,7 +139,10 @@ def test_a_time_without_decisions_is_told():
     minute = lines_of()[0][: len("2026-01-01T00:00")]
     result = failoverd("replay", "--role", "web", "--until", "2001-01-01 03:12", *RECORDINGS)
     assert (result.code, result.out) == (DONE, "")
-    assert f"nothing was decided in that time; the recordings begin at {minute}" in result.err
+    assert (
+        f"nothing was decided in the selected period; the recordings begin at {minute}"
+        in result.err
+    )
     result = failoverd("replay", "--since", "1m", "--until", "2m", *RECORDINGS)
     assert result.code == USAGE and "--until is before --since" in result.err
 

@@ -140,7 +140,7 @@ def test_damaged_state_is_told_and_learned_again(cluster, damage):
     cluster.alpha.end()
     damage(cluster.alpha.state)
     cluster.alpha.start().ready()
-    assert "it cannot be used" in cluster.alpha.log
+    assert "the state file cannot be used" in cluster.alpha.log
     until(lambda: not cluster.alpha.status()["relearning"], "alpha has learned again")
     assert (cluster.alpha.state.parent / "state.damaged").exists() == (damage != damage_remove)
     until(lambda: cluster.beta.status()["members"][0]["state"] == "up", "alpha is no replay")
@@ -153,7 +153,9 @@ def test_one_damaged_slot_costs_no_vote(cluster, slot):
     damage_slots(cluster.alpha.state, slot)
     cluster.alpha.start().ready()
     assert not cluster.alpha.status()["relearning"]
-    until(lambda: "one of its two slots is damaged" in cluster.alpha.log, "it is logged")
+    until(
+        lambda: "one of the state file's two slots is damaged" in cluster.alpha.log, "it is logged"
+    )
 
 
 def test_the_state_of_another_member_is_refused(cluster):

@@ -237,9 +237,12 @@ FAULTS = {
 DIFFERENCES = {
     "shell": (
         ["the check fails on one", "and on beta", "beta recovers"],
-        r"A shell runs this here[^:]*:\n; +shell.conf:2: script ",
+        r"runs this script line in a shell[^:]*:\n; +shell.conf:2: script ",
     ),
-    "three-hosts": (["a shutdown"], r"Here that takes[\s;]+2 of[\s;]+the[\s;]+3[\s;]+members"),
+    "three-hosts": (
+        ["a shutdown"],
+        r"needs a majority,[\s;]+2[\s;]+of[\s;]+the[\s;]+3[\s;]+members",
+    ),
     "two-weights": (
         ["the check fails on one", "beta recovers"],
         r"lowest sum of weights[^:]*:\n; +two-weights.conf:3: weight -5\n",

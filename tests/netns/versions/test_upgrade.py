@@ -36,7 +36,9 @@ def reinstall(member, program):
 
 def has_read_state(cluster, name, since):
     """Whether the daemon that runs there since then read what the one before it left."""
-    return cluster.members[name].daemon.said("state: read, incarnation", since)
+    said = cluster.members[name].daemon.said
+    earlier_wording = "state: read, incarnation"
+    return said("state: loaded the state file", since) or said(earlier_wording, since)
 
 
 def test_an_upgrade_in_place_and_the_way_back_move_nothing(cluster, earlier):

@@ -11,14 +11,18 @@
 #include "config/value.h"
 #include "daemon/tools/import/keepalived/role.h"
 
-static const char NO_ROOM[] = "Left out, as the role or the file has no room for more resources";
+static const char NO_ROOM[] =
+    "Left out, as the role or the new configuration already has the maximum number of resources";
 static const char INVALID[] =
-    "Left out, as this is no address that a role can have: see failoverd-resource-vip(5)";
-static const char TAKEN[] = "Left out, as an earlier line has this address";
+    "Left out, as a role cannot have this IP address: see failoverd-resource-vip(5)";
+static const char TAKEN[] =
+    "Left out, as an earlier line of the keepalived configuration has the same address";
 static const char NOT_EVERYWHERE[] =
-    "The hosts' keepalived files differ in this line. Here all nodes do as the first file says";
-static const char UNWATCHED[] = "A script resource adds this route or rule, and nothing repairs "
-				"it: failoverd-resource-route(5) lacks one of its keywords";
+    "The hosts' keepalived files differ in this line. The imported configuration uses the first "
+    "file's version for all nodes";
+static const char UNWATCHED[] =
+    "A script resource adds this route or rule, and nothing restores it if it is removed: "
+    "failoverd-resource-route(5) does not support one of its keywords";
 static const char OTHER_MAC[] = "failoverd uses a different virtual MAC address than keepalived, "
 				"and a different name for its interface";
 
@@ -248,8 +252,10 @@ static void write_by_host(struct keepalived *import, const struct keepalived_rol
 		if (import->local_count++ < CONFIG_LOCALS_MAX)
 			sheet_key(&import->sheet, own, "%s", values[host]);
 		else
-			sheet_remark(&import->sheet, "%.60s: no room for '%s = %s'.", role->source,
-			             own, values[host]);
+			sheet_remark(&import->sheet,
+			             "%.60s: '%s = %s' is left out, as the configuration has the "
+			             "maximum number of per-node settings.",
+			             role->source, own, values[host]);
 	}
 }
 
@@ -268,8 +274,9 @@ void address_write(struct keepalived *import, const struct keepalived_role *role
 		has_lengths = has_lengths && strchr(part->addresses[i], '/') != NULL;
 	}
 	sheet_key(sheet, "type", "vip");
-	sheet_key(sheet, "address", "%s%s", list.bytes,
-	          has_lengths ? "" : " ; write the length of its network, such as /24");
+	sheet_key(
+	    sheet, "address", "%s%s", list.bytes,
+	    has_lengths ? "" : " ; append the prefix length of the address's network, such as /24");
 	for (unsigned host = 0; host < MEMBERS_MAX; host++)
 		values[host] = *part->interfaces[host] != '\0' ? part->interfaces[host]
 		                                               : "<interface for the address>";

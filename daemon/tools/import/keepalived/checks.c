@@ -18,17 +18,18 @@ static const char IGNORED[] = "Left out, as keepalived ignores a check with a we
 			      "255, and in an instance of a "
 			      "sync group without sync_group_tracking_weight";
 static const char WEIGHTLESS[] =
-    "In a sync group without sync_group_tracking_weight, keepalived ignores this weight. Here as "
-    "there, the node cannot have the role while the interface is down";
-static const char OF_INSTANCE[] =
-    "This weight changed the priority of one instance. Here it counts for the whole group";
+    "In a sync group without sync_group_tracking_weight, keepalived ignores this weight. As in "
+    "keepalived, the node cannot have the role while the interface is down";
+static const char OF_INSTANCE[] = "In keepalived this weight changed the priority of one instance. "
+                                  "In failoverd it counts for the whole sync group";
 static const char FILE_VALUE[] =
     "Left out: a probe cannot multiply a weight by the number in a file. Add a resource of type "
     "probe that tests for the values that matter, with a probe_weight";
 static const char SHARED[] =
-    "keepalived ran this script once for all instances that track it. Here each resource runs it, "
-    "possibly at the same time: that matters if it restarts a service or counts processes";
-static const char NO_ROOM[] = "Left out, as the role or the file has no room for more resources";
+    "keepalived ran this script once for all instances that track it. In failoverd each resource "
+    "runs it, possibly at the same time: that matters if it restarts a service or counts processes";
+static const char NO_ROOM[] =
+    "Left out, as the role or the new configuration already has the maximum number of resources";
 
 #define PGREP "/usr/bin/pgrep "
 
@@ -408,5 +409,6 @@ void check_write(struct keepalived *import, const struct keepalived_role *role,
 	                                : action->fall);
 	if (action->weight != 0)
 		sheet_key(sheet, "probe_weight", "%d ; weight %d%s", abs(action->weight),
-		          action->weight, is_idle ? ", which never moved the addresses" : "");
+		          action->weight,
+		          is_idle ? ", which never moved the addresses in keepalived" : "");
 }

@@ -248,10 +248,10 @@ static enum code expand_for(struct expansion *expansion, const char *id, const c
 	(void)snprintf(expansion->id, sizeof expansion->id, "%s", id);
 	expansion->uses = uses;
 	if (!expand(expansion, text))
-		return error_set(
-		    error, CODE_TOO_LARGE,
-		    "the file has more than %d bytes or %d lines after expanding its parameters",
-		    KEEPALIVED_BYTES, LINES_MAX);
+		return error_set(error, CODE_TOO_LARGE,
+		                 "the keepalived file is too large to import: more than %d bytes "
+		                 "or %d lines after expanding its parameters",
+		                 KEEPALIVED_BYTES, LINES_MAX);
 	return CODE_OK;
 }
 
@@ -268,13 +268,15 @@ static enum code add_host(struct keepalived *import, unsigned source, struct exp
 		if (strcmp(earlier->text, text) == 0)
 			return CODE_OK;
 		return error_set(error, CODE_INVALID,
-		                 "the file has lines for @%s as %.200s has, but is not the same; "
-		                 "import only one of the two",
+		                 "this file has lines for host @%s, and so has %.200s, but the "
+		                 "files differ; import only one of the two",
 		                 id, earlier->path);
 	}
 	if (import->host_count == MEMBERS_MAX)
-		return error_set(error, CODE_TOO_LARGE, "the files describe more than %d hosts",
-		                 MEMBERS_MAX);
+		return error_set(
+		    error, CODE_TOO_LARGE,
+		    "the keepalived files describe more than %d hosts, the maximum for a cluster",
+		    MEMBERS_MAX);
 	struct keepalived_host *host = &import->hosts[import->host_count++];
 	host->source = source;
 	(void)snprintf(host->id, sizeof host->id, "%s", id);
@@ -428,7 +430,7 @@ enum code keepalived_translate(struct keepalived *import, struct error *error)
 		code = keepalived_report(import, error);
 	if (code == CODE_OK && !sheet_is_whole(&import->sheet))
 		return error_set(error, CODE_TOO_LARGE,
-		                 "%.300s: its roles need more than the %d bytes that a "
+		                 "%.300s: the imported roles need more than the %d bytes that a "
 		                 "configuration may have",
 		                 import->sources[0].path, CONFIG_FILE_BYTES);
 	return code;

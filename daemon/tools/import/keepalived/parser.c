@@ -279,8 +279,10 @@ static enum code add_word(struct reader *reader, const char **at, struct error *
 {
 	if (reader->line == NULL) {
 		if (reader->count == LINES_MAX)
-			return error_set(error, CODE_TOO_LARGE, "the file has more than %d lines",
-			                 LINES_MAX);
+			return error_set(
+			    error, CODE_TOO_LARGE,
+			    "the keepalived file is too large to import: more than %d lines",
+			    LINES_MAX);
 		struct block *line = &reader->tree->root[++reader->count];
 		line->words = reader->tree->words + reader->tree->word_count;
 		line->line = *reader->origin;
@@ -290,9 +292,10 @@ static enum code add_word(struct reader *reader, const char **at, struct error *
 		reader->line = reader->last = line;
 	}
 	if (reader->line->word_count++ == WORDS_MAX)
-		return error_set(error, CODE_TOO_LARGE,
-		                 "more than %d words in the line that begins with '%.60s'",
-		                 WORDS_MAX, block_word(reader->line, 0));
+		return error_set(
+		    error, CODE_TOO_LARGE,
+		    "cannot import a line of more than %d words; it begins with '%.60s'", WORDS_MAX,
+		    block_word(reader->line, 0));
 	reader->tree->words[reader->tree->word_count++].text = reader->tree->text + reader->used;
 	*at = read_word(reader, *at);
 	return CODE_OK;
@@ -302,10 +305,13 @@ static enum code open_block(struct reader *reader, struct error *error)
 {
 	struct block *block = reader->last;
 	if (block == NULL)
-		return error_set(error, CODE_INVALID, "a '{' has no keyword before it");
+		return error_set(error, CODE_INVALID,
+		                 "syntax error: a '{' has no keyword before it");
 	if (reader->depth == DEPTH_MAX)
-		return error_set(error, CODE_TOO_LARGE, "the file has more than %d nested blocks",
-		                 DEPTH_MAX);
+		return error_set(
+		    error, CODE_TOO_LARGE,
+		    "the keepalived file has more than %d nested blocks, too many to import",
+		    DEPTH_MAX);
 	reader->open[++reader->depth] = block;
 	reader->end[reader->depth] = &block->inner;
 	reader->line = reader->last = NULL;
@@ -315,9 +321,10 @@ static enum code open_block(struct reader *reader, struct error *error)
 static enum code close_block(struct reader *reader, struct error *error)
 {
 	if (reader->depth == 0)
-		return error_set(error, CODE_INVALID,
-		                 "a '}' closes nothing, after the line that begins with '%.60s'",
-		                 block_word(&reader->tree->root[reader->count], 0));
+		return error_set(
+		    error, CODE_INVALID,
+		    "syntax error: a '}' closes nothing, after the line that begins with '%.60s'",
+		    block_word(&reader->tree->root[reader->count], 0));
 	reader->depth--;
 	reader->line = reader->last = NULL;
 	return CODE_OK;
@@ -354,7 +361,8 @@ enum code tree_read(const struct expansion *expansion, struct tree *tree, struct
 	if (code != CODE_OK || reader.depth == 0)
 		return code;
 	tree->last_line = open->line;
-	return error_set(error, CODE_INVALID, "no '}' closes the block '%.60s%s%.60s'",
+	return error_set(error, CODE_INVALID,
+	                 "syntax error: no '}' closes the block '%.60s%s%.60s'",
 	                 block_word(open, 0), open->word_count > 1 ? " " : "", block_word(open, 1));
 }
 

@@ -13,39 +13,45 @@
 
 enum { ADVICE_MAX = 128, SEEN_MAX = 4 * LINES_MAX, WORD_LENGTH = 500 };
 
-static const char NEEDLESS[] = "No equivalent, and none is needed";
-static const char UNKNOWN[] =
-    "Left out, as this is not valid here or not known; keepalived.conf(5) says what it did";
-static const char REPEATED[] = "Left out, as this setting is repeated and another line counts";
-static const char UNREAD[] = "Left out, as no host reads this line or uses this parameter";
+static const char NEEDLESS[] = "No equivalent in failoverd, and none is needed";
+static const char UNKNOWN[] = "Left out, as the import does not know this setting, or it is not "
+                              "valid in this place; keepalived.conf(5) says what it did";
+static const char REPEATED[] =
+    "Left out, as this setting is repeated and another line takes precedence";
+static const char UNREAD[] =
+    "Left out, as this conditional line applies to no host, or no line uses this parameter";
 static const char UNTRACKED[] =
     "Left out, as no instance tracks this check, it is repeated, or it cannot be translated";
 static const char UNDEFINED[] =
-    "Left out, as the tracked item has no definition that can be translated";
+    "Left out, as the tracked script or process has no definition that can be imported";
 static const char MAIL[] = "To get mail, set 'notify' in [cluster] to "
 			   "/usr/share/failoverd/notify-mail: see failoverd-notify(7)";
 static const char LVS[] =
     "failoverd does not distribute connections (LVS). Keep keepalived for that, with these blocks "
     "and without vrrp_instance, as a resource of type service with unit = keepalived.service; or "
     "use a proxy";
-static const char EVENTS[] = "See `failoverd history`, and 'notify' in failoverd.ini(5)";
+static const char EVENTS[] =
+    "For events, see `failoverd history`, and 'notify' in failoverd.ini(5)";
 static const char HOOK[] =
     "Run this script from a systemd unit that failoverd.service is ordered after";
 static const char SILENCE[] =
     "failoverd detects a lost host by its missing heartbeats: see TIMING in failoverd.ini(5)";
-static const char LISTS[] =
-    "Not read: write out the lines that this generates, and import the file again";
-static const char STATIC[] = "Not part of a role: add it to the network configuration of each host";
-static const char ANSWERS[] = "The owner always accepts packets for its addresses here: drop them "
-			      "in a firewall if it must not";
-static const char PATHS[] =
-    "Heartbeats do not use this address. For a further path, add one to 'address' of every member";
-static const char PREEMPT[] =
-    "Left out, as keepalived ignores it with state MASTER, priority 255 or nopreempt";
-static const char COUNT[] =
-    "Left out: the probe asks once a second whether any process has the name";
-static const char NO_PASSWORD[] = "Every datagram is signed, so there is no password to keep";
-static const char ANNOUNCE[] = "The owner announces its addresses on a schedule of its own";
+static const char LISTS[] = "Not imported, as ~SEQ and ~LST are not expanded: write out the lines "
+                            "that this generates, and import the file again";
+static const char STATIC[] = "Static addresses and routes are not part of a role: add this to the "
+                             "network configuration of each host";
+static const char ANSWERS[] = "In failoverd the owner always accepts packets for the role's "
+                              "addresses: drop them in a firewall if it must not";
+static const char PATHS[] = "failoverd's heartbeats do not use this address. For another heartbeat "
+                            "path, add an address to 'address' of every member";
+static const char PREEMPT[] = "Left out, as keepalived ignores this preemption setting with state "
+                              "MASTER, priority 255 or nopreempt";
+static const char COUNT[] = "Left out: the imported probe only checks once a second whether any "
+                            "process has the tracked name";
+static const char NO_PASSWORD[] =
+    "failoverd signs every datagram with the member's key, so no VRRP password is needed";
+static const char ANNOUNCE[] =
+    "Not needed: failoverd sends gratuitous ARP and neighbour advertisements on its own schedule";
 
 struct advice {
 	const char *word; /* a '*' at either end matches any text */
@@ -54,8 +60,8 @@ struct advice {
 
 /* Advice for an unused line, by its keyword; the keywords are from keepalived.conf(5) 2.2. */
 static const struct advice keywords[] = {
-    {"include*", "This file was not found: copy it to where it is included from, or put its lines "
-                 "in place of this one"},
+    {"include*", "The included file was not found: copy it to the path that this line names, or "
+                 "put its lines in place of this line"},
     {"virtual_server*", LVS},
     {"lvs_*", LVS},
     {"checker_*", LVS},
@@ -77,26 +83,26 @@ static const struct advice keywords[] = {
     {"authentication", NO_PASSWORD},
     {"auth_hmac", NO_PASSWORD},
     {"use_ipvlan", "failoverd puts the address on the interface itself, not on an ipvlan"},
-    {"use_vmac*",
-     "An address has a virtual MAC address only if the first file says so and gives it no 'dev'"},
-    {"vrf", "An interface in a VRF is not supported"},
+    {"use_vmac*", "An imported address gets a virtual MAC address only if the first keepalived "
+                  "file asks for it and gives the address no 'dev'"},
+    {"vrf", "failoverd does not support an interface in a VRF"},
     {"no_accept", ANSWERS},
     {"vrrp_strict", ANSWERS},
     {"strict_mode", ANSWERS},
-    {"dont_track_primary", "A node cannot have an address whose interface has no carrier, unless "
-                           "the resource has 'critical = no'"},
+    {"dont_track_primary", "In failoverd a node cannot own a role while the interface of its "
+                           "address has no carrier, unless the resource has 'critical = no'"},
     {"interface_up_down_delays", "failoverd reacts to a loss of carrier at once, without a delay"},
-    {"track_src_ip",
-     "failoverd detects a node that loses its own address by its missing heartbeats"},
+    {"track_src_ip", "Not needed: if a node loses its own address, the other members notice that "
+                     "its heartbeats stop"},
     {"smtp_*", MAIL},
     {"notification_email*", MAIL},
     {"no_email_faults", MAIL},
     {"startup_script*", HOOK},
     {"shutdown_script*", HOOK},
     {"net_namespace*",
-     "Run failoverd in that namespace: see NetworkNamespacePath= in systemd.exec(5)"},
-    {"enable_snmp*", "Use `failoverd status --json`"},
-    {"vrrp_startup_delay", "See boot_wait in failoverd.ini(5)"},
+     "Run failoverd in that network namespace: see NetworkNamespacePath= in systemd.exec(5)"},
+    {"enable_snmp*", "failoverd has no SNMP support: use `failoverd status --json`"},
+    {"vrrp_startup_delay", "For a delay at startup, see boot_wait in failoverd.ini(5)"},
     {"*cast_src_ip", PATHS},
     {"unicast_peer", PATHS},
     {"nopreempt", PREEMPT},
@@ -157,12 +163,14 @@ static const struct advice tails[] = {
 
 /* Advice for an unused option of an address. */
 static const struct advice options[] = {
-    {"label", "The address has no label here: change scripts that look for it"},
-    {"brd", "The address has no broadcast address of its own here"},
-    {"broadcast", "The address has no broadcast address of its own here"},
-    {"scope", "The scope of an address cannot be chosen: see failoverd-resource-vip(5)"},
-    {"peer", "An address cannot have a peer here: add a route to it with a resource of type route"},
-    {"no_track", "A missing address or route is always added again"},
+    {"label", "failoverd gives the address no label: change any scripts that rely on the label"},
+    {"brd", "Left out, as failoverd cannot set a broadcast address for an address"},
+    {"broadcast", "Left out, as failoverd cannot set a broadcast address for an address"},
+    {"scope",
+     "Left out, as failoverd cannot set the scope of an address: see failoverd-resource-vip(5)"},
+    {"peer", "failoverd cannot give an address a peer: add a route to the peer with a resource of "
+             "type route"},
+    {"no_track", "Left out, as failoverd always restores an address or route that was removed"},
     {NULL, NULL},
 };
 
@@ -423,11 +431,11 @@ static void write_unread(struct report *report, unsigned index)
 static void write_general(struct keepalived *import)
 {
 	struct sheet *sheet = &import->sheet;
-	sheet_remark(
-	    sheet,
-	    "keepalived kept the addresses up on the last host that was left. Here that takes "
-	    "%u of the %u members: see no_quorum and drop_voter_after in failoverd.ini(5).",
-	    import->members.count / 2 + 1, import->members.count);
+	sheet_remark(sheet,
+	             "keepalived kept the addresses up on the last host that was left. failoverd "
+	             "needs a majority, %u of the %u members: see no_quorum and drop_voter_after "
+	             "in failoverd.ini(5).",
+	             import->members.count / 2 + 1, import->members.count);
 	if (import->has_checks || import->notify_user != NULL)
 		sheet_remark(
 		    sheet,
@@ -435,13 +443,12 @@ static void write_general(struct keepalived *import)
 		    "For scripts that need more, install the drop-in ocf.conf: see "
 		    "failoverd-security(7).");
 	if (import->has_checks || import->notify_user != NULL)
-		sheet_remark(
-		    sheet,
-		    "Read the scripts. What one leaves running is killed, so it must start "
-		    "services "
-		    "with systemctl. One that stops keepalived to give up the addresses must "
-		    "fail instead, as a probe without a weight. One without a user runs as root, "
-		    "even if there is a user keepalived_script.");
+		sheet_remark(sheet,
+		             "Review the imported scripts. Processes that a script leaves running "
+		             "are killed, so it must start services with systemctl. A script that "
+		             "stops keepalived to give up the addresses must fail instead, as a "
+		             "probe without a weight. A script without a user runs as root, even "
+		             "if there is a user keepalived_script.");
 }
 
 enum code keepalived_report(struct keepalived *import, struct error *error)

@@ -21,21 +21,24 @@ static const char IDLE[] =
     "nowhere, not even in the priority that a notify script gets. To have it move the role, remove "
     "'; true' from the probe and lower probe_fall";
 static const char INEXACT[] =
-    "Here the role goes to the node with the lowest sum of weights, even where keepalived left it "
-    "alone because of the priorities, their limits of 1 and 254, nopreempt or preempt_delay";
+    "In failoverd the role goes to the node whose failed probes have the lowest sum of weights, "
+    "even where keepalived moved nothing because of the priorities, their limits of 1 and 254, "
+    "nopreempt or preempt_delay";
 static const char UNSURE[] =
-    "Here this weight moves the role. Whether it did so in keepalived depends on the priority in a "
-    "file that is missing: import the files of all hosts";
-static const char OTHER_ORDER[] =
-    "The instances of this group prefer different hosts. The role follows the first instance";
-static const char MIXED[] = "The hosts differ in whether or when they preempt. Here failback is "
-			    "the same for all nodes, and is taken from the most preferred host";
+    "In failoverd this weight moves the role. Whether it did so in keepalived depends on the "
+    "priority in a host's file that was not given: import the files of all hosts";
+static const char OTHER_ORDER[] = "The instances of this sync group prefer different hosts. The "
+                                  "imported role uses the host order of the first instance";
+static const char MIXED[] =
+    "The keepalived hosts differ in whether or when they preempt. In failoverd, failback is the "
+    "same for all nodes, and is taken from the most preferred host";
 static const char ALONE[] =
-    "No other file has an instance with this virtual_router_id and this name or first address, so "
-    "the role has one node";
-static const char UNGROUPED[] =
-    "The hosts do not all have this group with these instances. Here they always move together";
-static const char NO_ROOM[] = "Left out, as the file has no room for more roles or resources";
+    "No other keepalived file has an instance with this virtual_router_id and this name or first "
+    "address, so the imported role has only one node";
+static const char UNGROUPED[] = "Not all hosts have this sync group with the same instances. In "
+                                "failoverd these instances always move together";
+static const char NO_ROOM[] =
+    "Left out, as the new configuration already has the maximum number of roles or resources";
 
 /* --- nodes */
 
@@ -272,7 +275,7 @@ static void write_sections(struct keepalived *import, const struct keepalived_ro
 		text_add_item(&list, 0, import->hosts[role->nodes[i]].name);
 	sheet_key(sheet, "nodes", "%s ; %s", list.bytes,
 	          is_absent(import, import->host_count - 1)
-	              ? "best first: check the order, as a file is missing"
+	              ? "preferred node first; check the order, as a host's file was not imported"
 	              : "by priority");
 	text_clear(&list);
 	for (unsigned i = 0; i < role->part_count; i++)

@@ -13,24 +13,23 @@
 
 static const char ADAPTER[] = "/usr/share/failoverd/notify-keepalived";
 
-static const char SHELL[] =
-    "A shell runs this here, as in keepalived 1. Since version 2, keepalived passes such "
-    "characters "
-    "to an executable program as arguments, so this may have done something else";
-static const char ESCAPES[] =
-    "keepalived reads a backslash as in C, even within single quotes. Here it is read as a shell "
-    "does: check the command above";
+static const char SHELL[] = "failoverd runs this script line in a shell, as keepalived 1 did. "
+                            "Since version 2, keepalived passes shell characters to an executable "
+                            "program as arguments, so the line may have done something else";
+static const char ESCAPES[] = "keepalived reads a backslash as in C, even within single quotes. "
+                              "The import reads it as a shell does: check the command above";
 static const char SEARCH[] =
-    "This searches command lines, and here it can find the shell that runs it, or another probe. "
-    "Put a letter of the pattern in brackets, as in '[n]ginx'";
+    "This check searches command lines, so in failoverd it can match the shell that runs it, or "
+    "another probe. Put a letter of the pattern in brackets, as in '[n]ginx'";
 static const char USER[] =
-    "A word after the script is its user, here as in keepalived. If it was meant as an argument, "
-    "keepalived never ran the script";
-static const char GROUP[] = "The probe runs with the groups of its user";
-static const char UNWRITTEN[] = "This script does not fit into a command. Put it into a file, and "
-				"replace the <...> above with that file's path";
-static const char GUESSED[] = "A host whose keepalived file is missing passes this host's priority "
-			      "to the script. Correct 'priority=' in notify_state";
+    "The word after the script is imported as the user who runs it, as keepalived reads it. If it "
+    "was meant as an argument, keepalived never ran the script";
+static const char GROUP[] =
+    "The script's group is not imported: the probe runs with the groups of its user";
+static const char UNWRITTEN[] = "This script cannot be written as a failoverd command. Put it into "
+                                "a file, and replace the <...> above with that file's path";
+static const char GUESSED[] = "On a host whose keepalived file was not imported, the notify script "
+                              "gets this host's priority. Correct 'priority=' in notify_state";
 
 /* --- commands */
 

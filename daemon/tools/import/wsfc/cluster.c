@@ -448,7 +448,7 @@ static enum code read_json(const cJSON *json, size_t length, struct wsfc *wsfc, 
 {
 	if (json == NULL)
 		return error_set(error, CODE_INVALID,
-		                 "not JSON; expected what export-wsfc.ps1 writes");
+		                 "the file is not JSON; expected the output of export-wsfc.ps1");
 	if (cJSON_GetObjectItem(json, "Get-ClusterNode") == NULL)
 		return error_set(error, CODE_INVALID,
 		                 "the file has no output of Get-ClusterNode; expected what "
@@ -456,7 +456,8 @@ static enum code read_json(const cJSON *json, size_t length, struct wsfc *wsfc, 
 	const size_t size = length * GROWTH + SPARE_BYTES;
 	wsfc->memory = malloc(size);
 	if (wsfc->memory == NULL)
-		return error_set(error, CODE_SYSTEM, "no memory for the export's %zu bytes",
+		return error_set(error, CODE_SYSTEM,
+		                 "out of memory while reading the cluster export of %zu bytes",
 		                 length);
 	struct reader reader = {.wsfc = wsfc, .at = wsfc->memory, .end = wsfc->memory + size};
 	read_all(&reader, json);
@@ -464,8 +465,8 @@ static enum code read_json(const cJSON *json, size_t length, struct wsfc *wsfc, 
 		return CODE_OK;
 	wsfc_free(wsfc);
 	return error_set(error, CODE_TOO_LARGE,
-	                 "the file describes more than %d objects; delete those of roles that "
-	                 "failoverd is not for, such as virtual machines",
+	                 "the cluster export describes more than %d objects; delete from it the "
+	                 "roles that failoverd cannot take over, such as virtual machines",
 	                 WSFC_OBJECTS_MAX);
 }
 
@@ -475,11 +476,13 @@ enum code wsfc_read(const uint8_t *bytes, size_t length, struct wsfc *wsfc, stru
 	wsfc->cluster.name = "";
 	if (length > WSFC_FILE_BYTES)
 		return error_set(error, CODE_TOO_LARGE,
-		                 "the export has %zu bytes; at most %d are read", length,
-		                 WSFC_FILE_BYTES);
+		                 "the cluster export is too large to import: it has %zu bytes, and "
+		                 "the limit is %d",
+		                 length, WSFC_FILE_BYTES);
 	char *text = malloc(encoding_room(length));
 	if (text == NULL)
-		return error_set(error, CODE_SYSTEM, "no memory for the export's %zu bytes",
+		return error_set(error, CODE_SYSTEM,
+		                 "out of memory while reading the cluster export of %zu bytes",
 		                 length);
 	const size_t used = encoding_to_utf8(bytes, length, text);
 	cJSON *json = cJSON_ParseWithLength(text, used);

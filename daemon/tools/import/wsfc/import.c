@@ -33,13 +33,14 @@ static void write_lost(struct import *import)
 {
 	if (import->wsfc->lost > 0)
 		sheet_remark(&import->sheet,
-		             "Values that the source lacks: %u. It has only their type, such as "
-		             "System.Object[]: export it again with a larger -Depth.",
+		             "Values missing from the export: %u. It has only their type, such as "
+		             "System.Object[]: export the cluster again with a larger -Depth.",
 		             import->wsfc->lost);
 	if (import->wsfc->rest_line > 0)
-		sheet_remark(&import->sheet,
-		             "Not used: the text after the end of the export, from line %u on.",
-		             import->wsfc->rest_line);
+		sheet_remark(
+		    &import->sheet,
+		    "Ignored: the text after the end of the exported JSON, from line %u on.",
+		    import->wsfc->rest_line);
 }
 
 static void find_kept_services(struct import *import);
@@ -60,8 +61,9 @@ enum code import_wsfc(struct import *import, const struct wsfc *wsfc, struct err
 	}
 	write_lost(import);
 	if (!unused_remark(&import->sheet, wsfc->json))
-		return error_set(error, CODE_SYSTEM,
-		                 "no memory for the list of the export's values");
+		return error_set(
+		    error, CODE_SYSTEM,
+		    "out of memory while listing the unused values of the cluster export");
 	if (!sheet_is_whole(&import->sheet))
 		return error_set(
 		    error, CODE_TOO_LARGE,
@@ -319,7 +321,8 @@ static void write_role_nodes(struct import *import, const struct wsfc_role *role
 	for (unsigned i = 0; i < role->part_count; i++)
 		wsfc_use_source(role->parts[i].source->owners_source, import->wsfc->nodes);
 	if (role->node_count == 0)
-		sheet_key(&import->sheet, "nodes", "<nodes: none could own all of its resources>");
+		sheet_key(&import->sheet, "nodes",
+		          "<nodes: no node was a possible owner of all the role's resources>");
 	else
 		sheet_key(&import->sheet, "nodes", "%s%s", list.bytes,
 		          preferred != NULL && *preferred != '\0' ? " ; preferred owners first"
@@ -433,8 +436,8 @@ static void write_apart(struct import *import, const struct wsfc_role *role)
 		if (list.length > APART_BYTES) {
 			sheet_remark(
 			    &import->sheet,
-			    "Role \"%.100s\": AntiAffinityClassNames: it has to keep away from "
-			    "more roles than a line has room for.",
+			    "Role \"%.100s\": AntiAffinityClassNames: the list of roles to keep "
+			    "away from is incomplete, as it does not fit into one line.",
 			    role->group->name);
 			break;
 		}
@@ -496,7 +499,8 @@ static void remark_all(struct import *import, const struct wsfc_role *role)
 		if (role->parts[i].name == NULL)
 			part_remark(import, role, &role->parts[i]);
 	if (role->part_count == 0 && type_of(role->group) == ORDINARY)
-		sheet_remark(&import->sheet, "Role \"%.100s\": it has no resources.",
+		sheet_remark(&import->sheet,
+		             "Role \"%.100s\": not imported, as it has no resources.",
 		             role->group->name);
 }
 
@@ -511,10 +515,11 @@ static void write_parts(struct import *import, const struct wsfc_role *role)
 		if (part->name == NULL)
 			continue;
 		if (part->is_written)
-			sheet_remark(&import->sheet,
-			             "\"%.100s\" of \"%.100s\": this is the resource %s of an "
-			             "earlier role; other settings of its own are not used.",
-			             part->source->name, role->group->name, part->name);
+			sheet_remark(
+			    &import->sheet,
+			    "\"%.100s\" of \"%.100s\": shares the resource %s that was imported "
+			    "with an earlier role; its own settings are not imported.",
+			    part->source->name, role->group->name, part->name);
 		else
 			part_write(import, role, part);
 	}
@@ -538,10 +543,11 @@ static void import_role(struct import *import, struct wsfc_role *role)
 		return;
 	(void)snprintf(subject, sizeof subject, "Role \"%.100s\"", role->group->name);
 	if (wsfc_number(role->group->settings, "Priority", NULL, 1) == 0)
-		sheet_remark(&import->sheet,
-		             "%s: Priority = 0: it starts automatically here; `failoverd stop %s` "
-		             "keeps it down until `failoverd start`.",
-		             subject, role->name);
+		sheet_remark(
+		    &import->sheet,
+		    "%s: Priority = 0 (no auto start), but failoverd starts the role "
+		    "automatically; `failoverd stop %s` keeps it down until `failoverd start`.",
+		    subject, role->name);
 	known_remark(&import->sheet, subject, "group", role->group->settings);
 }
 
@@ -552,16 +558,18 @@ void import_group(struct import *import, const struct wsfc_object *group)
 	role.is_beside = type_of(group) == CORE;
 	removal_find_staying(import, &role);
 	if (type_of(group) == CORE && !has_program(&role))
-		sheet_remark(&import->sheet,
-		             "Role \"%.100s\", the name and address of the cluster itself: leave "
-		             "it; the commands of failoverd work on every member.",
-		             group->name);
+		sheet_remark(
+		    &import->sheet,
+		    "Role \"%.100s\", the name and address of the Windows cluster itself: not "
+		    "imported and not needed, as failoverd commands work on every member.",
+		    group->name);
 	else if (!has_program(&role))
 		remark_all(import, &role);
 	else if (import->role_count == ROLES_MAX)
-		sheet_remark(&import->sheet,
-		             "Role \"%.100s\": left out, as there are at most %d roles.",
-		             group->name, ROLES_MAX);
+		sheet_remark(
+		    &import->sheet,
+		    "Role \"%.100s\": not imported, as failoverd supports at most %d roles.",
+		    group->name, ROLES_MAX);
 	else
 		import_role(import, &role);
 	if (role.left_out > 0)

@@ -117,7 +117,7 @@ static void write_cluster(struct import *import, const struct networks *networks
 	    "A node could be silent for %g s%s before others took over its roles. The "
 	    "lease %s that. `failoverd check --timing` shows whether a shorter one is safe.",
 	    patience, found > 0 ? "" : " by default",
-	    lease == patience ? "keeps" : "is the nearest advisable to");
+	    lease == patience ? "keeps" : "is the nearest advisable value to");
 	sheet_cluster(sheet, names_add(&names, import->wsfc->cluster.name));
 	sheet_key(sheet, "timing", "%s", is_wan ? "wan" : "lan");
 	sheet_key(sheet, "lease", "%s", span_string(span_ms((int64_t)(lease * 1000))).text);
@@ -224,13 +224,13 @@ static void write_share(struct import *import, const char *share)
 	            share[strlen(share) - 1] == '\\' ? "" : "\\");
 	const bool is_known = value_path(wanted, path, NULL) == CODE_OK && sheet_can_hold(wanted) &&
 	                      powershell_quote(wanted, &quoted);
-	sheet_comment(sheet,
-	              "The witness stays on the file share %.200s. Allow the computer account of "
-	              "each node to change files there, or set login and password_file.%s",
-	              share,
-	              is_known ? " Then, on each node, with this file complete but "
-	                         "the line `id` left out:"
-	                       : "");
+	sheet_comment(
+	    sheet,
+	    "The witness stays on the file share %.200s. Allow the computer account of "
+	    "each node to change files there, or set login and password_file.%s",
+	    share,
+	    is_known ? " Then complete this file except for the line `id`, and run on each node:"
+		     : "");
 	if (is_known) {
 		sheet_verbatim(sheet, "  New-Item -ItemType Directory -Force -Path %s",
 		               quoted.bytes);
@@ -264,16 +264,15 @@ static void write_witness(struct import *import)
 		return;
 	}
 	if (*name != '\0') {
-		sheet_comment(
-		    sheet,
-		    "The witness was \"%.100s\"%s%.100s%s. Here it is a machine that runs "
-		    "failoverd and only votes; it can be small.",
-		    name, found != NULL ? " (" : "",
-		    found != NULL ? wsfc_text(found->settings, "ResourceType") : "",
-		    found != NULL ? ")" : "");
+		sheet_comment(sheet,
+		              "The witness was \"%.100s\"%s%.100s%s. Its replacement is a machine "
+		              "that runs failoverd and only votes; it can be small.",
+		              name, found != NULL ? " (" : "",
+		              found != NULL ? wsfc_text(found->settings, "ResourceType") : "",
+		              found != NULL ? ")" : "");
 	} else {
-		sheet_comment(sheet, "There was no witness. Half of the nodes is not a majority, "
-		                     "so add one: any small machine will do.");
+		sheet_comment(sheet, "The Windows cluster had no witness. Half of the nodes is not "
+		                     "a majority, so add a witness: any small machine will do.");
 	}
 	const char *made = names_add(&import->members, "w1");
 	sheet_section(sheet, "witness", made);

@@ -55,7 +55,8 @@ static bool is_kept_service(const struct import *import, const struct part *part
 static void keep(struct import *import, struct wsfc_role *role, struct part *part)
 {
 	static const struct kind needed = {
-	    "", FATE_STAYS, "a resource that stays in the Windows cluster depends on it"};
+	    "", FATE_STAYS,
+	    "not imported, as a resource that stays in the Windows cluster depends on it"};
 	if (part->is_kept)
 		return;
 	part->is_kept = true;
@@ -125,17 +126,19 @@ void removal_write(struct sheet *sheet, const struct wsfc_role *role)
 		const struct part *part = &role->parts[i];
 		has_rest |= part->is_kept;
 		if (is_program(part) && part->name == NULL) {
-			sheet_comment(
-			    sheet,
-			    "Incomplete: \"%.100s\" is not in this role. Complete this role, or "
-			    "delete it here, before you change the Windows cluster.",
-			    part->source->name);
+			sheet_comment(sheet,
+			              "Incomplete: the Windows resource \"%.100s\" was not "
+			              "imported into this role. Complete this role, or delete it "
+			              "from this file, before you change the Windows cluster.",
+			              part->source->name);
 			return;
 		}
 	}
 	if (has_rest && !role->is_beside)
-		sheet_comment(sheet, "Some of its resources do not move with this role: settle the "
-		                     "first remarks at the end before you continue.");
+		sheet_comment(
+		    sheet,
+		    "Some resources of the Windows group do not move with this role: resolve the "
+		    "first remarks at the end of this file before you continue.");
 	sheet_comment(sheet, "Before failoverd starts, run this on a node of the Windows cluster:");
 	for (unsigned i = role->part_count; i-- > 0;) {
 		if (role->parts[i].is_kept)

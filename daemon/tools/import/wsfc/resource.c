@@ -20,21 +20,25 @@
 /* --- the resource types of Windows Server 2012 to 2025, and of SQL Server */
 
 static const char SHARE[] =
-    "failoverd does not move disks and shares; leave it in the Windows cluster";
+    "failoverd does not move disks and shares; leave this resource in the Windows cluster";
 static const char MACHINE[] =
-    "failoverd does not move virtual machines; leave it in the Windows cluster";
+    "failoverd does not move virtual machines; leave this resource in the Windows cluster";
 
 static const struct kind kinds[] = {
-    {"IP Address", FATE_ADDRESS, "an address without a service needs no role"},
-    {"IPv6 Address", FATE_ADDRESS, "an address without a service needs no role"},
-    {"Network Name", FATE_NAME, "a name without a service needs no role"},
-    {"Generic Service", FATE_SERVICE, "add it as a resource of type service"},
-    {"Generic Application", FATE_PROCESS, "add it as a resource of type process"},
-    {"File Share Witness", FATE_WITNESS, "see the section of the witness"},
-    {"Cloud Witness", FATE_WITNESS, "see the section of the witness"},
+    {"IP Address", FATE_ADDRESS, "not imported, as an address without a service needs no role"},
+    {"IPv6 Address", FATE_ADDRESS, "not imported, as an address without a service needs no role"},
+    {"Network Name", FATE_NAME, "not imported, as a network name without a service needs no role"},
+    {"Generic Service", FATE_SERVICE,
+     "not imported; add the service by hand as a resource of type service"},
+    {"Generic Application", FATE_PROCESS,
+     "not imported; add the program by hand as a resource of type process"},
+    {"File Share Witness", FATE_WITNESS,
+     "a witness is not a resource in failoverd; see the [witness] section"},
+    {"Cloud Witness", FATE_WITNESS,
+     "a witness is not a resource in failoverd; see the [witness] section"},
     {"Physical Disk", FATE_REMARK,
-     "failoverd does not move disks; keep its data on each node, replicated by the application, or "
-     "on a file server"},
+     "failoverd does not move disks; keep the disk's data on each node, replicated by the "
+     "application, or on a file server"},
     {"Storage Pool", FATE_REMARK, SHARE},
     {"File Server", FATE_REMARK, SHARE},
     {"File Share", FATE_REMARK, SHARE},
@@ -44,16 +48,20 @@ static const struct kind kinds[] = {
     {"Scale Out File Server", FATE_REMARK, SHARE},
     {"Generic Script", FATE_REMARK,
      "write programs that start, stop and query the service, and add a resource of type script"},
-    {"DHCP Service", FATE_REMARK, "DHCP servers have their own failover, without a cluster"},
-    {"WINS Service", FATE_REMARK, "WINS servers replicate without a cluster"},
+    {"DHCP Service", FATE_REMARK,
+     "not imported, as DHCP servers have their own failover and need no cluster"},
+    {"WINS Service", FATE_REMARK,
+     "not imported, as WINS servers replicate by themselves and need no cluster"},
     {"Print Spooler", FATE_REMARK,
      "install the printers on each node and add a resource of type service: Spooler"},
     {"Distributed Transaction Coordinator", FATE_REMARK,
      "use the local MSDTC of each node; open transactions do not move"},
-    {"MSMQ", FATE_REMARK, "messages in a local queue do not move; leave it in the Windows cluster"},
-    {"MSMQTriggers", FATE_REMARK, "leave it in the Windows cluster, with its queue"},
+    {"MSMQ", FATE_REMARK,
+     "failoverd does not move the messages of a local queue; leave MSMQ in the Windows cluster"},
+    {"MSMQTriggers", FATE_REMARK,
+     "leave the MSMQ triggers in the Windows cluster, with their queue"},
     {"Distributed Network Name", FATE_REMARK,
-     "give the role an address, or a name by a resource of type dns"},
+     "not imported; give the role an address instead, or a name with a resource of type dns"},
     {"ClusterAwareUpdatingResource", FATE_REMARK,
      "run `failoverd drain` before a node is updated, and `failoverd resume` after it"},
     {"Virtual Machine", FATE_REMARK, MACHINE},
@@ -62,8 +70,8 @@ static const struct kind kinds[] = {
 };
 static const struct kind unknown = {
     "", FATE_REMARK,
-    "not known to failoverd; if it only controls a service, add that as a resource of type "
-    "service, else leave it in the Windows cluster"};
+    "failoverd does not know this resource type; if the resource only controls a service, add that "
+    "as a resource of type service, else leave it in the Windows cluster"};
 
 static bool begins_with_any(const char *text, const char *const *heads)
 {
@@ -93,7 +101,8 @@ static bool is_of_sql_server(const struct wsfc_object *resource, const char *typ
 
 const struct kind *kind_of(const struct wsfc_object *resource)
 {
-	static const struct kind sql = {"", FATE_STAYS, "it stays in the Windows cluster"};
+	static const struct kind sql = {"", FATE_STAYS,
+	                                "SQL Server resources stay in the Windows cluster"};
 	const char *type = wsfc_text(resource->settings, "ResourceType");
 	if (is_of_sql_server(resource, type))
 		return &sql;
@@ -212,10 +221,11 @@ static void remark_prefix(struct sheet *sheet, const struct wsfc_role *role,
 {
 	char subject[SUBJECT_BYTES];
 	name_subject(role, part, subject);
-	sheet_remark(sheet,
-	             "%s: its prefix was /32, and is that of its network here, /%u. Change it back "
-	             "only behind a load balancer: neighbours may miss the move of a /32.",
-	             subject, bits);
+	sheet_remark(
+	    sheet,
+	    "%s: the address's prefix length was changed from /32 to that of its network, /%u. "
+	    "Change it back only behind a load balancer: neighbours may miss the move of a /32.",
+	    subject, bits);
 }
 
 /* Appends "ADDRESS/LENGTH", or a placeholder. Returns whether an IPv4 address was appended. */
@@ -230,7 +240,7 @@ static bool add_address(const struct import *import, const struct part *part, st
 	const bool is_known = is_fixed && value_address(text, address, NULL) == CODE_OK;
 	const bool is_ipv4 = is_known && address->family == ADDRESS_IPV4 && bits > 0;
 	const bool is_ipv6 = is_known && address->family == ADDRESS_IPV6;
-	char item[SUBJECT_BYTES] = "<fixed address, with the length of its prefix>";
+	char item[SUBJECT_BYTES] = "<static IP address with its prefix length>";
 	if (is_ipv4)
 		(void)snprintf(item, sizeof item, "%.60s/%u", text,
 		               own_bits == BITS_V4 && part->port != NULL ? BITS_V4 : bits);
@@ -315,8 +325,9 @@ void follow_write(struct import *import, const struct wsfc_role *role)
 	if (list.length > 0)
 		sheet_key(sheet, "address", "%s", list.bytes);
 	else
-		sheet_key(sheet, "command",
-		          "<program that exits with 0 where the group is online>");
+		sheet_key(
+		    sheet, "command",
+		    "<program that exits with 0 on the node where the Windows group is online>");
 }
 
 /* --- health ports */
@@ -348,11 +359,10 @@ void part_write_port(struct import *import, const struct wsfc_role *role, const 
 	char subject[SUBJECT_BYTES];
 	name_subject(role, part, subject);
 	if (part->port == NULL) {
-		sheet_remark(
-		    sheet,
-		    "%s: ProbePort = %.6g is left out: a load balancer finds the role only by a "
-		    "resource of type health_port.",
-		    subject, port);
+		sheet_remark(sheet,
+		             "%s: ProbePort = %.6g is left out: add a resource of type "
+		             "health_port, or a load balancer cannot find the role's owner.",
+		             subject, port);
 		return;
 	}
 	sheet_gap(sheet);
@@ -387,8 +397,7 @@ static void write_name(struct import *import, const struct part *part)
 	full_name(import, part, name);
 	sheet_key(sheet, "type", "dns");
 	sheet_key(sheet, "record", "%s",
-	          dns_host(name, record, NULL) == CODE_OK ? record
-	                                                  : "<full name, with its domain>");
+	          dns_host(name, record, NULL) == CODE_OK ? record : "<fully qualified DNS name>");
 	sheet_key(sheet, "server", "<address of a domain controller that serves the zone>");
 }
 
@@ -425,9 +434,9 @@ void role_write_spn(struct import *import, const struct wsfc_role *role)
 static void remark_kerberos(struct sheet *sheet, const char *subject)
 {
 	sheet_remark(sheet,
-	             "%s: Kerberos for this name ends with its computer object. Run the service as "
-	             "one domain account on all nodes, and give that the SPN: see ACTIVE DIRECTORY "
-	             "in failoverd-windows(7).",
+	             "%s: Kerberos for this name stops working when Windows disables its computer "
+	             "object. Run the service as one domain account on all nodes, and give that "
+	             "account the SPN: see ACTIVE DIRECTORY in failoverd-windows(7).",
 	             subject);
 }
 
@@ -482,7 +491,7 @@ static void write_process(struct import *import, const struct part *part)
 	const bool is_path = value_path(directory, path, NULL) == CODE_OK && sheet_can_hold(path);
 	if (*directory != '\0')
 		write_parameter(sheet, "directory", is_path ? path : NULL,
-		                "<absolute path of the directory it runs in>", parameters,
+		                "<absolute path of the program's working directory>", parameters,
 		                "CurrentDirectory");
 }
 
@@ -561,7 +570,7 @@ static void remark_checkpoint(struct import *import, const char *subject,
 	             "%s: Windows copied %.300s from node to node: set it on each node.%s%s%s",
 	             subject, checkpoint->name, match != NULL ? " [match " : "",
 	             match != NULL ? match : "",
-	             match != NULL ? "] reports a node that differs." : "");
+	             match != NULL ? "] reports a node whose registry differs." : "");
 }
 
 /* Writes a [match] for a registry checkpoint, and returns its name. Returns NULL if there is no
@@ -584,7 +593,9 @@ static const char *write_match(struct import *import, const struct wsfc_role *ro
 		return NULL;
 	const char *name = names_add_small(&import->matches, part->name);
 	sheet_gap(sheet);
-	sheet_comment(sheet, "A registry checkpoint of \"%.100s\". It is compared, and not copied.",
+	sheet_comment(sheet,
+	              "A registry checkpoint of \"%.100s\". failoverd compares the key between the "
+	              "nodes, but does not copy it.",
 	              part->source->name);
 	sheet_section(sheet, "match", name);
 	sheet_key(sheet, "role", "%s", role->name);
@@ -614,10 +625,10 @@ void part_write(struct import *import, const struct wsfc_role *role, const struc
 	sheet_comment(sheet, "\"%.100s\" (%.60s)%s%.400s", source->name, type,
 	              *description != '\0' ? ": " : "", description);
 	if (fate == FATE_NAME)
-		sheet_comment(sheet, "The nodes are in different networks, where no address can "
-		                     "follow the role. So this name points to the address of the "
-		                     "owner. Each node needs the right to write it: see "
-		                     "ACTIVE DIRECTORY in failoverd-windows(7).");
+		sheet_comment(sheet, "The nodes are in different networks, so no address can move "
+		                     "with the role. Instead, this DNS name points to the address "
+		                     "of the owner. Each node needs the right to update the DNS "
+		                     "record: see ACTIVE DIRECTORY in failoverd-windows(7).");
 	sheet_section(sheet, "resource", part->name);
 	if (fate == FATE_ADDRESS)
 		write_address(import, role, part);
@@ -680,9 +691,10 @@ static const char *instead_of(const struct import *import, const struct wsfc_rol
 {
 	if (role->name == NULL || part->kind->fate != FATE_ADDRESS)
 		return part->kind->instead;
-	return role_reaches(import, role, part) ? "left out, as the role has too many resources"
-	                                        : "not every node has its network; clients have to "
-	                                          "use a name that points to the owner";
+	return role_reaches(import, role, part)
+	           ? "left out, as the role has too many resources"
+	           : "not imported, as not every node is in this address's network; clients have "
+	             "to use a DNS name that points to the owner";
 }
 
 void part_remark(struct import *import, const struct wsfc_role *role, const struct part *part)
@@ -697,7 +709,8 @@ void part_remark(struct import *import, const struct wsfc_role *role, const stru
 	const size_t from = sheet->remarks_length;
 	if (role->name != NULL && part->kind->fate == FATE_NAME) {
 		sheet_remark(sheet,
-		             "%s: after its removal, give %s a static DNS record for %.60s.%s",
+		             "%s: after removing this name from the Windows cluster, give %s a "
+		             "static DNS record for %.60s.%s",
 		             subject, name, address_of(role), settings);
 		remark_kerberos(sheet, subject);
 	} else {

@@ -23,12 +23,16 @@ struct known {
 
 static const struct known table[] = {
     {"cluster", "DynamicQuorum", "0",
-     "votes follow failures only with drop_voter_after set, see failoverd.ini(5)"},
-    {"cluster", "DrainOnShutdown", "1", "a host that shuts down always hands its roles over"},
-    {"cluster", "PreferredSite", "", "list the nodes of that site first in each role"},
-    {"cluster", "LowerQuorumPriorityNodeId", "0", "set votes = 0 for that node"},
+     "failoverd takes the vote from a failed member only if drop_voter_after is set, see "
+     "failoverd.ini(5)"},
+    {"cluster", "DrainOnShutdown", "1",
+     "in failoverd, a host that shuts down always hands its roles over"},
+    {"cluster", "PreferredSite", "",
+     "to prefer that site, list its nodes first in `nodes` of each role"},
+    {"cluster", "LowerQuorumPriorityNodeId", "0",
+     "to let that node lose a tie, set votes = 0 for it"},
     {"cluster", "SecurityLevel", "0|1",
-     "datagrams are signed, not encrypted; they have no secrets"},
+     "failoverd signs its datagrams but does not encrypt them; they contain no secrets"},
     {"cluster", "ClusterGroupWaitDelay", "120", "see boot_wait in failoverd.ini(5)"},
     {"cluster", "GroupDependencyTimeout", "600", "see after_timeout in failoverd.ini(5)"},
     {"cluster", "HangRecoveryAction", "3|6", "see watchdog in failoverd.ini(5)"},
@@ -38,22 +42,30 @@ static const struct known table[] = {
     {"cluster", "MinimumPreemptorPriority", "1", "see priority in failoverd.ini(5)"},
 
     {"group", "PersistentState", "1",
-     "the group was offline and starts automatically here; `failoverd stop` keeps it down"},
-    {"group", "FailoverPeriod", "6", "failoverd does not give up; failover_limit makes it slower"},
+     "the group was offline, but failoverd starts the role automatically; `failoverd stop` keeps "
+     "it down"},
+    {"group", "FailoverPeriod", "6",
+     "failoverd never stops failing a role over; failover_limit only slows repeated failovers "
+     "down"},
     {"group", "FailoverThreshold", "4294967295",
-     "failoverd does not give up; failover_limit makes it slower"},
-    {"group", "ColdStartSetting", "0", "the role starts automatically here"},
-    {"group", "PreferredSite", "", "list the nodes of that site first"},
+     "failoverd never stops failing a role over; failover_limit only slows repeated failovers "
+     "down"},
+    {"group", "ColdStartSetting", "0", "failoverd always starts the role automatically"},
+    {"group", "PreferredSite", "",
+     "to prefer that site, list its nodes first in the role's `nodes`"},
 
-    {"resource", "RestartDelay", "500", "failoverd waits longer before each restart by itself"},
+    {"resource", "RestartDelay", "500",
+     "failoverd increases the delay before each restart automatically"},
     {"resource", "RetryPeriodOnFailure", "600000|3600000|4294967295",
-     "failoverd does not give up; it waits longer each time"},
-    {"resource", "DeadlockTimeout", "300000", "start_timeout and stop_timeout limit each call"},
+     "failoverd never stops retrying a failed resource; it waits longer each time"},
+    {"resource", "DeadlockTimeout", "300000",
+     "in failoverd, start_timeout and stop_timeout limit each start and stop of a resource"},
     {"resource", "LooksAlivePollInterval", "5000|4294967295",
-     "the end of a process is noticed at once; a probe checks whether it answers"},
+     "failoverd notices the exit of a process at once; add a probe to check that it answers"},
     {"resource", "IsAlivePollInterval", "60000|4294967295",
-     "the end of a process is noticed at once; a probe checks whether it answers"},
-    {"resource", "PersistentState", "1", "the resource was offline and starts with its role here"},
+     "failoverd notices the exit of a process at once; add a probe to check that it answers"},
+    {"resource", "PersistentState", "1",
+     "the resource was offline, but failoverd starts it with its role"},
 
     {"IP Address", "Address", EVERY, NULL},
     {"IP Address", "SubnetMask", EVERY, NULL},
@@ -75,7 +87,8 @@ static const struct known table[] = {
     {"Network Name", "HostRecordTTL", "1200", "see ttl in failoverd-resource-dns(5)"},
     {"Network Name", "RegisterAllProvidersIP", "0", NULL},
     {"Network Name", "PublishPTRRecords", "0", NULL},
-    {"Network Name", "Aliases", "", "give each alias a DNS record and an SPN"},
+    {"Network Name", "Aliases", "",
+     "aliases are not imported; give each alias a DNS record and an SPN"},
     {"Network Name", "RemapPipeNames", "0", NULL},
     {"Network Name", "ADAware", EVERY, NULL},
     {"Network Name", "CreatingDC", EVERY, NULL},
@@ -87,14 +100,15 @@ static const struct known table[] = {
     {"Generic Service", "ServiceName", EVERY, NULL},
     {"Generic Service", "StartupParameters", EVERY, NULL},
     {"Generic Service", "UseNetworkName", "0",
-     "the service sees the name of its host; set the name of the role in the service, if it needs "
-     "that"},
+     "under failoverd the service sees its host's name, not the network name; if it needs the "
+     "network name, set that in the service"},
     {"Generic Application", "CommandLine", EVERY, NULL},
     {"Generic Application", "CurrentDirectory", EVERY, NULL},
     {"Generic Application", "AppInstanceRegistration", "0", NULL},
     {"Generic Application", "InteractWithDesktop", "0",
-     "a program that a service starts has no desktop"},
-    {"Generic Application", "UseNetworkName", "0", "the program sees the name of its host"},
+     "a program that failoverd starts cannot interact with the desktop"},
+    {"Generic Application", "UseNetworkName", "0",
+     "under failoverd the program sees its host's name, not the network name"},
 
     {"Physical Disk", "*", EVERY, NULL},
 };
@@ -186,7 +200,9 @@ void known_remark(struct sheet *sheet, const char *subject, const char *of,
 		if (!needs_nothing(known, settings->text))
 			sheet_remark(sheet, "%.200s: %.100s = %.200s: %s.", subject, settings->name,
 			             shown(of, settings),
-			             known == NULL ? "not known to failoverd" : known->instead);
+			             known == NULL
+			                 ? "not imported, as failoverd does not know this setting"
+			                 : known->instead);
 	}
 }
 

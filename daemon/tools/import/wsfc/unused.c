@@ -198,12 +198,13 @@ bool unused_remark(struct sheet *sheet, const cJSON *json)
 	if (list->count > 0)
 		sheet_remark(
 		    sheet,
-		    "What is left of the export follows: the values that were not used, or only in "
-		    "part, each with its lines. Most are states, or defaults of Windows; look for "
-		    "those that you have set. Three dots stand for what may be secret.");
+		    "The values of the export that were not imported, or only in part, follow with "
+		    "their line numbers. Most are states, or defaults of Windows; check for any "
+		    "that you set yourself. Three dots replace a value that may be secret.");
 	if (list->surplus > 0)
 		sheet_remark(sheet,
-		             "Left unused, and too many to list: %lu values from line %d on.",
+		             "Not imported, and too many to list: %lu values of the export, from "
+		             "line %d on.",
 		             (unsigned long)list->surplus, list->surplus_line);
 	write_entries(sheet, list->entries, list->entries + list->count);
 	free(list);
