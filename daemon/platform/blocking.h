@@ -15,7 +15,7 @@
 /* blocking_begin and blocking_end enclose a call that may block. They nest, and do nothing in a
  * thread that has no monitor. The caller must hold no lock, and expect the monitor's `work` to have
  * run in between. blocking_end waits for a call of `work` that is in progress. `what` is a constant
- * that completes the sentence "the event loop waits for". */
+ * that completes the sentence "the main event loop is blocked waiting for". */
 void blocking_begin(const char *what);
 void blocking_end(void);
 

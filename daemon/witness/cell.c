@@ -89,13 +89,13 @@ enum code cell_read(const struct cell *cell, const struct store_place *place,
 		return place->trial != 0
 		           ? CODE_OK
 		           : error_set(error, CODE_NOT_FOUND,
-		                       "the store has no votes of cluster %s: `failoverd witness "
-		                       "init` was not run for it, or they were deleted",
+		                       "the witness store has no votes of cluster %s: `failoverd "
+		                       "witness init` was not run for it, or they were deleted",
 		                       place->cluster);
 	if (!read_number(cell, place, &value->mark.number, &head))
 		return error_set(
 		    error, CODE_INVALID,
-		    "the store has a different identity from `id` in the configuration");
+		    "the witness store has a different identity from `id` in the configuration");
 	if (value->mark.number == 0)
 		return CODE_OK;
 	if (cell->length - head <= sizeof value->bytes) {

@@ -58,7 +58,8 @@ enum code cell_store_ask(struct cell_store *base, const struct http_request *req
 	if (answer->length < sizeof answer->body)
 		return code;
 	answer->length = 0;
-	return error_set(error, CODE_TOO_LARGE, "the witness store's answer has more than %d bytes",
+	return error_set(error, CODE_TOO_LARGE,
+	                 "the witness store's answer is too large: it has more than %d bytes",
 	                 HTTP_BODY_BYTES);
 }
 
@@ -147,10 +148,11 @@ static enum code identify(struct vote_store *store, bool *is_new, struct error *
 	          memcmp(base->cell.bytes, base->next.bytes, base->next.length) == 0;
 	if (*is_new || identity_read(base->cell.bytes, place->cluster, place->at.id))
 		return CODE_OK;
-	return finish(base,
-	              error_set(error, CODE_EXISTS,
-	                        "the store belongs to another cluster: choose another location"),
-	              error);
+	return finish(
+	    base,
+	    error_set(error, CODE_EXISTS,
+	              "the witness store belongs to another cluster: choose another location"),
+	    error);
 }
 
 static void disown(struct vote_store *store)

@@ -74,8 +74,8 @@ static enum code check_identity(const struct store_place *place, struct error *e
 	    file_read(identity_name, (uint8_t *)found, sizeof found - 1, &length, error);
 	if (code == CODE_NOT_FOUND)
 		return error_set(error, code,
-		                 "the directory has no file %s: it is not mounted, or `failoverd "
-		                 "witness init` was not run for it",
+		                 "the witness directory has no file %s: it is not mounted, or "
+		                 "`failoverd witness init` was not run for it",
 		                 identity_name);
 	if (code != CODE_OK)
 		return code;
@@ -83,10 +83,10 @@ static enum code check_identity(const struct store_place *place, struct error *e
 	(void)identity_write(expected, place->at.id, place->cluster);
 	return strcmp(found, expected) == 0
 	           ? CODE_OK
-	           : error_set(
-			 error, CODE_INVALID,
-			 "the directory has a different identity from `id` in the configuration: "
-			 "another directory is mounted there, or it belongs to another cluster");
+	           : error_set(error, CODE_INVALID,
+	                       "the witness directory has a different identity from `id` in the "
+	                       "configuration: another directory is mounted there, or it belongs "
+	                       "to another cluster");
 }
 
 static enum code enter(const struct store_place *place, struct error *error)
@@ -455,7 +455,9 @@ static enum code read_identity(struct store_place *place, const char *file, stru
 	return identity_read(text, place->cluster, place->at.id)
 	           ? CODE_OK
 	           : error_set(error, CODE_EXISTS,
-	                       "%s: it belongs to another cluster: choose another directory", file);
+	                       "%s: this witness directory belongs to another cluster: choose "
+	                       "another directory",
+	                       file);
 }
 
 static enum code identify(struct vote_store *store, bool *is_new, struct error *error)

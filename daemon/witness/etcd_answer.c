@@ -14,7 +14,8 @@
 
 static enum code refuse(struct error *error)
 {
-	return error_set(error, CODE_DAMAGED, "unexpected answer; expected etcd 3.4 or newer");
+	return error_set(error, CODE_DAMAGED,
+	                 "unexpected answer from the witness's server; expected etcd 3.4 or newer");
 }
 
 /* Reads a revision into `tag`. The revision in which a key was last changed is never 0. */

@@ -24,7 +24,8 @@
 /* --- in the helper process */
 
 enum { FROM_WORKER = 0, TO_WORKER = 1 }; /* standard input and output */
-static_assert((int)ERROR_TEXT_BYTES <= (int)SEALED_BYTES, "a sentence fits");
+static_assert((int)ERROR_TEXT_BYTES <= (int)SEALED_BYTES,
+              "an error message must fit into the helper's reply");
 
 typedef int transfer(uv_loop_t *loop, uv_fs_t *request, uv_file file, const uv_buf_t buffers[],
                      unsigned count, int64_t offset, uv_fs_cb done);
@@ -166,7 +167,7 @@ void message_serve(void)
 enum { PROCESSES_MAX = 4, WHY_BYTES = 160 };
 
 static_assert(sizeof(struct store_place) + sizeof(struct store_message) <= CHILD_QUEUE_BYTES,
-              "the first request fits one write");
+              "the first request to the helper process must fit into one write");
 
 struct process {
 	struct helper *helper;
@@ -235,7 +236,8 @@ static void on_ended(void *context, struct child_end end)
 	if (process->problem[0] != '\0')
 		(void)snprintf(why, sizeof why, "%s", process->problem);
 	else
-		(void)snprintf(why, sizeof why, "the helper process for the store ended: %s",
+		(void)snprintf(why, sizeof why,
+		               "the helper process for the witness store ended: %s",
 		               end.exited ? "it exited" : end.meaning);
 	(void)platform_child_kill(process->child);
 	platform_child_close(process->child);
@@ -263,10 +265,10 @@ static enum code start(struct helper *helper, struct error *error)
 		return error->code;
 	}
 	if (process == NULL)
-		return error_set(
-		    error, CODE_TIMEOUT,
-		    "%s: %d processes hang there and cannot be killed: is its server down?",
-		    witness_place(&helper->call.place.at), PROCESSES_MAX);
+		return error_set(error, CODE_TIMEOUT,
+		                 "%s: %d helper processes hang on this witness store and cannot be "
+		                 "killed: is its server down?",
+		                 witness_place(&helper->call.place.at), PROCESSES_MAX);
 	const struct child_events events = {
 	    .context = process, .began = on_began, .output = on_output, .ended = on_ended};
 
@@ -340,7 +342,8 @@ enum code helper_ask(struct helper *helper, const struct store_message *request,
 	                         MESSAGE_HEAD_BYTES + request->length))
 		return CODE_OK;
 	helper_give_up(helper);
-	return error_set(error, CODE_SYSTEM, "the helper process for the store accepts no request");
+	return error_set(error, CODE_SYSTEM,
+	                 "the helper process for the witness store does not accept requests");
 }
 
 bool helper_is_starting(const struct helper *helper)

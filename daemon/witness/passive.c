@@ -241,8 +241,8 @@ static void judge_time(struct passive_witness *witness)
 		return;
 	}
 	(void)snprintf(why, sizeof why,
-	               "answers take up to %s, more than a quarter of the lease: its vote may come "
-	               "too late",
+	               "the witness takes up to %s to answer, more than a quarter of the lease: "
+	               "its vote may come too late",
 	               span_string(span_ms(took.ns / 1000000)).text);
 	set_health(witness, HEALTH_SLOW, why);
 }
@@ -361,7 +361,8 @@ static void mark_unreadable(struct passive_witness *witness)
 {
 	struct witness_mark *mark = &witness->votes.mark;
 
-	static_assert(sizeof mark->writer <= sizeof witness->mark.digest, "a part of it tells");
+	static_assert(sizeof mark->writer <= sizeof witness->mark.digest,
+	              "the digest must be at least as large as the writer field");
 	memcpy(&mark->writer, witness->mark.digest, sizeof mark->writer);
 	mark->by.seq = witness->mark.number;
 }
@@ -468,14 +469,16 @@ static void on_limit(void *context)
 	witness->is_trying = false;
 	witness->passed_on = 0;
 	if (was_trying)
-		set_refusal(witness, "no answer to a write within two leases");
+		set_refusal(witness,
+		            "the witness store did not answer a write within two lease periods");
 	/* set_refusal may have led to another request. */
 	if (witness->passed_on != 0)
 		return;
 	if (witness->is_asked)
 		fail(witness, CODE_TIMEOUT,
-		     witness->health == HEALTH_UNREACHABLE ? witness->why
-		                                           : "no answer within two leases");
+		     witness->health == HEALTH_UNREACHABLE
+		         ? witness->why
+		         : "the witness store did not answer within two lease periods");
 }
 
 /* --- requests */

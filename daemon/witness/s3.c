@@ -37,7 +37,8 @@ enum {
 	STATUS_CHANGED = 412,
 	STATUS_FAILED = 500,
 };
-static_assert((int)HTTP_TAG_BYTES == (int)CELL_TAG_BYTES, "each tag fits");
+static_assert((int)HTTP_TAG_BYTES == (int)CELL_TAG_BYTES,
+              "an HTTP ETag and a stored tag must have the same size");
 
 struct s3 {
 	struct cell_store base;
@@ -64,7 +65,7 @@ static enum code fail(const struct s3 *s3, struct error *error)
 
 	read_reason(answer->body, reason);
 	return error_set(error, answer->status / 100 == 4 ? CODE_DENIED : CODE_SYSTEM,
-	                 "status %u: %s", answer->status, reason);
+	                 "HTTP status %u: %s", answer->status, reason);
 }
 
 /* Sends a signed request. It has no body if `cell` is NULL, and no condition header if `condition`
@@ -112,8 +113,9 @@ static enum code get(struct cell_store *base, struct error *error)
 	if (answer->status != STATUS_DONE)
 		return fail(s3, error);
 	if (answer->tag[0] == '\0' || answer->length > CELL_BYTES)
-		return error_set(error, CODE_DAMAGED,
-		                 "the object has no ETag, or is not a witness's vote");
+		return error_set(
+		    error, CODE_DAMAGED,
+		    "the witness's S3 object has no ETag, or is too large to be a witness's vote");
 	memcpy(base->cell.tag, answer->tag, sizeof base->cell.tag);
 	memcpy(base->cell.bytes, answer->body, answer->length + 1);
 	base->cell.length = answer->length;
@@ -211,8 +213,8 @@ static enum code replace(struct cell_store *base, struct error *error)
 	if (code != CODE_OK || refusal == 0)
 		return code;
 	return error_set(error, CODE_DENIED,
-	                 "status %u: the store refuses a write whose condition holds: that is "
-	                 "safe, but the witness cannot vote; if this lasts, use another store",
+	                 "HTTP status %u: the S3 store refuses a write whose condition holds: that "
+	                 "is safe, but the witness cannot vote; if this lasts, use another store",
 	                 refusal);
 }
 

@@ -94,23 +94,24 @@ enum code witness_unseal(const struct config *config, uint8_t witness, uint64_t 
                          struct error *error)
 {
 	if (length < HEAD_BYTES + crypto_sign_BYTES)
-		return error_set(error, CODE_DAMAGED, "the witness's newest file is incomplete");
+		return error_set(error, CODE_DAMAGED,
+		                 "the witness's newest vote file is incomplete");
 	const uint8_t writer = find_writer(config, witness, sealed);
 	const size_t end = length - crypto_sign_BYTES;
 	if (writer == NO_MEMBER || !is_signed(&config->members[writer], sealed, end))
 		return error_set(
 		    error, writer == NO_MEMBER ? CODE_DAMAGED : CODE_DENIED,
-		    "the witness's newest file was signed by no member of this cluster");
+		    "the witness's newest vote file was signed by no member of this cluster");
 	uint8_t expected[NUMBER_BYTES];
 	put_number(expected, number);
 	if (memcmp(expected, sealed + NUMBER_AT, sizeof expected) != 0)
 		return error_set(error, CODE_DAMAGED,
-		                 "the witness's newest file was renamed or copied: check who else "
-		                 "can write there");
+		                 "the witness's newest vote file was renamed or copied: check who "
+		                 "else can write there");
 	if (!witness_read_unverified(config, witness, number, sealed, length, votes))
 		return error_set(error, CODE_DAMAGED,
-		                 "the witness's newest file, from %s, cannot be understood: does "
-		                 "that member run another version?",
+		                 "the witness's newest vote file, written by %s, cannot be "
+		                 "understood: does that member run another version?",
 		                 config->setup.members[writer].name);
 	return CODE_OK;
 }

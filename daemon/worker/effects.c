@@ -199,7 +199,8 @@ static void apply_decision(struct daemon *daemon, const struct effect *effect)
 		daemon->fencer.runs[effect->as.decision.peer].is_disproved = true;
 	if (is_fabric)
 		(void)snprintf(text, sizeof text,
-		               "%s fenced, cut off from its storage: the votes for it are free",
+		               "%s fenced, cut off from its storage: the votes promised to it can "
+		               "now go to another node",
 		               daemon->config.setup.members[effect->as.decision.peer].name);
 	else
 		decision_format(&daemon->config.setup, &effect->as.decision, text, sizeof text);

@@ -395,7 +395,8 @@ static void report_fitness(struct daemon *daemon, uint8_t role, const char *befo
 	event.as.fitness.yields = host_role_only_yields(known);
 	event.as.fitness.is_checking = host_role_lacks_only(known, FIT_CHECKING);
 	if (after[0] != '\0' && strcmp(before, after) != 0 && !event.as.fitness.is_checking) {
-		log_write(daemon->log, LEVEL_WARNING, "%s: not possible here: %s",
+		log_write(daemon->log, LEVEL_WARNING,
+		          "%s: running this role is not possible here: %s",
 		          daemon->config.setup.roles[role].name, after);
 		journal_unable(daemon->journal, &daemon->config, role, after);
 	}
@@ -629,7 +630,7 @@ static void restarted(void *context, uint8_t role, const char *problem)
 	const struct daemon *daemon = context;
 
 	if (problem != NULL)
-		log_write(daemon->log, LEVEL_WARNING, "%s: the restart has failed: %s",
+		log_write(daemon->log, LEVEL_WARNING, "%s: the restart of the role has failed: %s",
 		          daemon->config.setup.roles[role].name, problem);
 	answered(context, role, problem == NULL ? VERDICT_ACCEPTED : VERDICT_FAILED);
 }

@@ -154,7 +154,9 @@ static void take_turn(void *context, const char *what)
 		return;
 	if (!renewer->has_run)
 		log_write(settings->log, LEVEL_INFO,
-		          "the event loop waits for %s: a second thread renews the leases", what);
+		          "the main event loop is blocked waiting for %s: a second thread renews "
+		          "the leases meanwhile",
+		          what);
 	renewer->has_run = true;
 	renewer->turns++;
 	net_read_now(settings->net, &(struct net_hooks){.context = renewer, .received = received});

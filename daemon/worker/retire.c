@@ -89,7 +89,7 @@ static enum code load_with_role(struct work *work, const struct config *config, 
 	return r < before->role_count && setup_role_lists(&before->roles[r], self)
 	           ? CODE_OK
 	           : error_set(error, CODE_NOT_FOUND,
-	                       "no saved configuration has the role for this node");
+	                       "no saved copy of the configuration lists this node for the role");
 }
 
 /* Adds the retired role to `config`, and leaves the configuration text that defines the role in
@@ -105,7 +105,7 @@ static enum code add_retired(struct config *config, struct work *work, const cha
 	return config_retire(config, &work->config, setup_role_of(&work->config.setup, role))
 	           ? CODE_OK
 	           : error_set(error, CODE_TOO_LARGE,
-	                       "the configuration has no room for another role");
+	                       "the configuration already has the maximum number of roles");
 }
 
 void retire_preview(struct config *config, const char *run_dir, uint64_t role)
@@ -153,12 +153,14 @@ static void retire_role(struct retire *retire, struct work *work, uint64_t role)
 	 * run with this process's rights. */
 	const enum code code =
 	    validation_is_needed(settings->run_dir)
-		? error_set(&error, CODE_DENIED, "another user can write %s", NAME)
+		? error_set(&error, CODE_DENIED,
+	                    "another user can write the saved configuration %s", NAME)
 		: add_retired(settings->config, work, settings->run_dir, role, &error);
 	if (code != CODE_OK) {
 		log_write(settings->log, LEVEL_WARNING,
 		          "a role that is up here is no longer in the configuration, and its "
-		          "definition is not available (%s): stopping its resources as recorded",
+		          "definition is not available (%s): stopping its resources as recorded "
+		          "when they were started",
 		          error.text);
 		if (!add_by_name(settings, work, role))
 			return;
@@ -168,7 +170,7 @@ static void retire_role(struct retire *retire, struct work *work, uint64_t role)
 	if (code != CODE_OK)
 		return;
 	log_write(settings->log, LEVEL_WARNING,
-	          "%s: up here, but the configuration no longer lets this node own it: "
+	          "%s: up here, but the configuration no longer lets this node own the role: "
 	          "stopping it in order, as in a move",
 	          setup->roles[r].name);
 	name_copy(name, role);

@@ -143,7 +143,7 @@ static void give_up(struct shutdown *leave)
 			log_write(leave->settings.log, LEVEL_ERROR,
 			          "%s: may still run here: not confirmed down, and the daemon "
 			          "exits; the next daemon or `failoverd cleanup` stops it; other "
-			          "nodes may start it when its promise expires",
+			          "nodes may start it when the votes promised to this node expire",
 			          leave->settings.config->setup.roles[r].name);
 	}
 	send_last_heartbeats(leave);
@@ -224,8 +224,8 @@ static void advance(struct shutdown *leave)
 		standby_log_remaining(*leave->settings.standby);
 		if (stop_everywhere(leave, false).ns > 0)
 			log_write(leave->settings.log, LEVEL_ERROR,
-			          "a resource that runs everywhere has not stopped, and the daemon "
-			          "exits; `failoverd cleanup` stops it");
+			          "a resource that runs on every node has not stopped here, and "
+			          "the daemon exits; `failoverd cleanup` stops it");
 		uv_stop(leave->settings.loop);
 		break;
 	}
@@ -264,9 +264,9 @@ static void on_request(void *context, enum host_request request)
 	struct shutdown *leave = context;
 
 	if (request == HOST_RELOAD)
-		log_write(
-		    leave->settings.log, LEVEL_WARNING,
-		    "the worker ignores SIGHUP: its parent, the guard, reloads on that signal");
+		log_write(leave->settings.log, LEVEL_WARNING,
+		          "the worker process ignores SIGHUP: to reload, send the signal to its "
+		          "parent, the guard process");
 	/* A terminal interrupts both the guard and the worker, and the guard forwards the
 	 * interrupt. Counting both would force the release. */
 	else if (request != HOST_INTERRUPT ||

@@ -26,9 +26,10 @@ static const char *replace(void *context)
 	struct daemon *daemon = context;
 
 	if (daemon->shutdown.stage != LEAVE_NOT)
-		return "this daemon is shutting down; the next one reads the file";
+		return "this daemon is shutting down; the configuration file is read at the next "
+		       "start";
 	if (!guard_link_replace(&daemon->guard_link))
-		return "this daemon has no guard, so it cannot be replaced while it runs";
+		return "this daemon has no guard process, so it cannot be replaced while it runs";
 	return NULL;
 }
 

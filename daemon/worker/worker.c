@@ -40,7 +40,7 @@ static enum code copy_settings(struct daemon *daemon, const struct daemon_settin
 	/* This memory is locked, excluded from core dumps, and wiped when it is freed. */
 	daemon->secret = sodium_malloc(sizeof *daemon->secret);
 	if (daemon->secret == NULL)
-		return error_set(error, CODE_SYSTEM, "no memory for the secret key");
+		return error_set(error, CODE_SYSTEM, "cannot allocate memory for the secret key");
 	platform_keep_from_children(daemon->secret, sizeof *daemon->secret);
 	*daemon->secret = *settings->secret;
 	return CODE_OK;
@@ -71,9 +71,9 @@ static const struct kept *find_kept(struct daemon *daemon)
 	if (broken == NULL)
 		return &layers->kept;
 	log_write(daemon->log, LEVEL_ERROR,
-	          "memory: the invariant \"%s\" is broken: the memory of the previous worker is "
-	          "discarded; this member releases everything that runs here and abstains from "
-	          "votes for a while",
+	          "shared memory: the invariant \"%s\" is broken: the state left by the previous "
+	          "worker process is discarded; this member releases everything that runs here and "
+	          "abstains from votes for a while",
 	          broken);
 	return NULL;
 }
@@ -256,7 +256,8 @@ static enum code open_member(struct daemon *daemon, const struct kept *kept, str
 	(void)member_durable(&daemon->member, &daemon->durable);
 	if (daemon->reserved_write == 0 &&
 	    store_write_now(daemon->store, &daemon->durable, error) != CODE_OK)
-		return error_wrap(error, "this member cannot store its promises");
+		return error_wrap(error,
+		                  "this member cannot store its promised votes in the state file");
 	store_watch(daemon->store);
 	if (joins)
 		join_flag_clear(daemon->state_dir);
@@ -357,12 +358,13 @@ static void note_end(struct daemon *daemon)
 {
 	if (daemon->guard_link.is_replacing)
 		journal_end(daemon->journal, "replaced",
-		            "this process is exiting; another takes over what runs here");
+		            "this daemon process is exiting; a new one takes over what runs here");
 	else if (daemon->shutdown.stage == LEAVE_DONE)
 		journal_end(daemon->journal, "shutdown", "the daemon ended; no role is up here");
 	else
-		journal_end(daemon->journal, "given-up",
-		            "the daemon ended, and something of its roles may still be up here");
+		journal_end(
+		    daemon->journal, "given-up",
+		    "the daemon ended, and some resources of its roles may still be up here");
 }
 
 /* Hands over this node's roles, except in a disarmed cluster: no failure moves a role there, so the
@@ -377,7 +379,8 @@ static void hand_over(struct daemon *daemon)
 		return;
 	}
 	log_write(daemon->log, LEVEL_WARNING,
-	          "the cluster is in maintenance: no role is handed over");
+	          "the cluster is in maintenance: this daemon stops without handing its roles over "
+	          "to other nodes");
 	uv_stop(&daemon->loop);
 }
 

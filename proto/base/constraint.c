@@ -15,15 +15,16 @@ void constraint_text(const struct setup *setup, struct constraint constraint,
 		const char *before, *after;
 	} texts[CONSTRAINT_KINDS] = {
 	    [CONSTRAINT_NEVER_WITH] = {"never on the same node as ", ""},
-	    [CONSTRAINT_WITH] = {"only on the node of ", ""},
+	    [CONSTRAINT_WITH] = {"allowed only on the node of ", ""},
 	    [CONSTRAINT_AFTER] = {"starts after ", ", which is not up"},
-	    [CONSTRAINT_CAPACITY] = {"no capacity left next to ", ""},
+	    [CONSTRAINT_CAPACITY] = {"the node has no capacity left besides role ", ""},
 	    [CONSTRAINT_LOAD] = {"the capacity of the node is below the load of ", ""},
-	    [CONSTRAINT_FOLLOWER] = {"", ", which follows it, cannot run there"},
-	    [CONSTRAINT_REPLICA] = {"only on a node with a current copy of ", ""},
+	    [CONSTRAINT_FOLLOWER] = {"", ", which must run with this role, cannot run there"},
+	    [CONSTRAINT_REPLICA] = {"only on a node with a current copy of the data of ", ""},
 	    [CONSTRAINT_PRIMARY] = {"a current replica of ", " is preferred to the primary"},
-	    [CONSTRAINT_INFLUENCE] = {"", ", which follows it, can run only on another node"},
-	    [CONSTRAINT_STUCK] = {"the stop of ", ", which follows it, has not succeeded"},
+	    [CONSTRAINT_INFLUENCE] =
+		{"", ", which must run with this role, can run only on another node"},
+	    [CONSTRAINT_STUCK] = {"the stop of ", ", which runs with this role, has not succeeded"},
 	};
 	out[0] = '\0';
 	if (constraint.kind != CONSTRAINT_NONE)

@@ -29,12 +29,17 @@ struct words {
 static const char *refusal_text(uint8_t reason)
 {
 	static const char *const texts[REFUSAL_REASONS] = {
-	    [REFUSED_PROMISED] = "this vote is promised to another node",
-	    [REFUSED_ABSTAINING] = "this member abstains: its earlier promises are unknown",
-	    [REFUSED_RELEARNING] = "this member has no state and was not admitted yet",
-	    [REFUSED_OLD_EPOCH] = "the requested epoch is not above those granted before",
-	    [REFUSED_SHARED] = "one of its resources is promised to another node in another role",
-	    [REFUSED_OLD_RECORD] = "the candidate has not seen the latest command or in-sync set",
+	    [REFUSED_PROMISED] = "this member's vote is already promised to another node",
+	    [REFUSED_ABSTAINING] = "this member abstains from voting for now: it does not know "
+				   "which votes it promised earlier",
+	    [REFUSED_RELEARNING] = "this member has no saved state, and the other members have not "
+				   "admitted it as a voter yet",
+	    [REFUSED_OLD_EPOCH] = "the requested epoch is not above the epochs that this member "
+				  "has already voted for",
+	    [REFUSED_SHARED] = "this member's vote for one of the role's resources is promised to "
+			       "another node, in another role",
+	    [REFUSED_OLD_RECORD] =
+		"the candidate has not seen the latest operator command or list of in-sync copies",
 	    [REFUSED_NOT_STORED] =
 		"this member has not yet stored on disk the state that a vote needs",
 	};
@@ -44,19 +49,19 @@ static const char *refusal_text(uint8_t reason)
 static const char *release_text(uint8_t reason)
 {
 	static const char network[] =
-	    "no member hears this node on the network of its address, where another node is heard; "
-	    "check the cable, the port and its VLAN";
+	    "no member hears this node on the network of the role's address, where another node is "
+	    "heard; check the cable, the port and its VLAN";
 	static const char *const texts[RELEASE_REASONS] = {
 	    [RELEASE_MOVE] = "moved by an operator",
 	    [RELEASE_STOP] = "stopped by an operator",
 	    [RELEASE_FAILED] = "failed on this node",
-	    [RELEASE_UNFIT] = "this node cannot run it now",
+	    [RELEASE_UNFIT] = "this node cannot run the role now",
 	    [RELEASE_LEAVE] = "this daemon is shutting down",
 	    [RELEASE_FAILBACK] = "failback to a preferred node",
 	    [RELEASE_RESTARTED] = "the daemon came back after the lease had expired",
 	    [RELEASE_NETWORK] = network,
-	    [RELEASE_RETIRED] = "the configuration no longer lets this node own it",
-	    [RELEASE_CONSTRAINT] = "another role does not allow it here",
+	    [RELEASE_RETIRED] = "the configuration no longer lets this node own the role",
+	    [RELEASE_CONSTRAINT] = "a constraint with another role does not allow this role here",
 	    [RELEASE_PENALTY] = "another node has a lower penalty for failing probes",
 	};
 	return reason < RELEASE_REASONS ? texts[reason] : "?";
@@ -66,10 +71,12 @@ const char *obstacle_remedy(enum obstacle obstacle)
 {
 	static const char *const remedies[OBSTACLES] = {
 	    [OBSTACLE_DISARMED] = "run `failoverd maintenance --cluster --end`",
-	    [OBSTACLE_RELEARNING] = "start and connect all members, so that they admit this one; "
-				    "if they are lost, see `failoverd help force-quorum`",
+	    [OBSTACLE_RELEARNING] =
+		"start and connect all members, so that they admit this member as a voter; if they "
+		"are lost, see `failoverd help force-quorum`",
 	    [OBSTACLE_FENCE_FAILED] = "repair the fence agent, or start the last owner again",
-	    [OBSTACLE_NO_FENCE] = "add a [fence] section for the last owner, or start it again",
+	    [OBSTACLE_NO_FENCE] =
+		"add a [fence] section for the role's last owner, or start that node again",
 	};
 	assert((unsigned)obstacle < OBSTACLES);
 	return remedies[obstacle];
@@ -80,19 +87,24 @@ const char *obstacle_text(enum obstacle obstacle)
 	static const char *const texts[OBSTACLES] = {
 	    [OBSTACLE_NONE] = "nothing",
 	    [OBSTACLE_UNWANTED] = "stopped by an operator",
-	    [OBSTACLE_DISARMED] = "the cluster is in maintenance, and another node owned it last",
-	    [OBSTACLE_UNFIT] = "it is not ready",
-	    [OBSTACLE_CONSTRAINT] = "another role does not allow it here",
-	    [OBSTACLE_DISK] = "it has not stored on disk what a claim needs",
-	    [OBSTACLE_RELEASING] = "its own resources are not down yet",
-	    [OBSTACLE_ABSTAINING] = "it abstains until every promise it may have given has expired",
-	    [OBSTACLE_RELEARNING] = "it has no state and was not admitted yet",
-	    [OBSTACLE_PROMISED] = "its own vote is promised to another node",
-	    [OBSTACLE_CLAIMED] = "another node claims it",
-	    [OBSTACLE_SHARED] = "one of its resources may still be up in another role, as "
+	    [OBSTACLE_DISARMED] =
+		"the cluster is in maintenance, and another node owned the role last",
+	    [OBSTACLE_UNFIT] = "the node is not ready to run the role",
+	    [OBSTACLE_CONSTRAINT] = "a constraint with another role does not allow this role here",
+	    [OBSTACLE_DISK] =
+		"the node has not yet stored on disk the state that it needs to claim the role",
+	    [OBSTACLE_RELEASING] = "the role's resources on the node have not stopped yet",
+	    [OBSTACLE_ABSTAINING] = "the node abstains from voting until every vote that it may "
+				    "have promised earlier has expired",
+	    [OBSTACLE_RELEARNING] = "the node has no saved state, and the other members have not "
+				    "admitted it as a voter yet",
+	    [OBSTACLE_PROMISED] = "the node's own vote is promised to another node",
+	    [OBSTACLE_CLAIMED] = "another node claims the role",
+	    [OBSTACLE_SHARED] = "one of the role's resources may still be up in another role, as "
 				"configured on another node",
 	    [OBSTACLE_QUORUM] = "too few voters are reachable",
-	    [OBSTACLE_VOTES] = "the other voters have promised or withhold their votes",
+	    [OBSTACLE_VOTES] =
+		"the other voters have promised their votes to another node, or withhold them",
 	    [OBSTACLE_BOOT] = "a preferred node may still be booting or reloading",
 	    [OBSTACLE_SUCCESSOR] = "the node that the role was handed to has precedence",
 	    [OBSTACLE_FENCING] = "the last owner is being fenced first",
@@ -102,7 +114,7 @@ const char *obstacle_text(enum obstacle obstacle)
 		"the role has failed over too often, and the next failover is delayed",
 	    [OBSTACLE_RETRIED] =
 		"the role's failures seem to share a cause, so its last owner retries it",
-	    [OBSTACLE_RESERVED] = "other roles have to reach their nodes first",
+	    [OBSTACLE_RESERVED] = "other roles have to be placed on their nodes first",
 	    [OBSTACLE_NO_FENCE] =
 		("the last owner has to be fenced first, and this node has no fence agent for it"),
 	};
@@ -173,17 +185,17 @@ static void write_penalty(const struct words *w, char *out, size_t size)
 static void write_stale(const struct words *w, char *out, size_t size)
 {
 	static const char *const texts[STALE_REASONS] = {
-	    [STALE_NOT] = "it was left out of the in-sync set",
-	    [STALE_REMOVED] = "the role no longer lists the node",
+	    [STALE_NOT] = "it was left out of the set of in-sync copies",
+	    [STALE_REMOVED] = "the node is no longer among the role's nodes",
 	    [STALE_UNREACHABLE] = "the node is unreachable",
 	    [STALE_LEAVING] = "the node is shutting down",
-	    [STALE_DAMAGED] = "it is broken, or no longer has the same data",
-	    [STALE_DIVERGED] = "it cannot follow the primary",
-	    [STALE_UNAWAITED] = "the primary does not wait for it to confirm writes",
-	    [STALE_DISCONNECTED] = "it is not connected to the primary",
-	    [STALE_LAGGING] = "it lags by more than max_lag",
+	    [STALE_DAMAGED] = "the replica is broken, or no longer has the same data",
+	    [STALE_DIVERGED] = "the replica cannot replicate from the primary",
+	    [STALE_UNAWAITED] = "the primary does not wait for this replica to confirm writes",
+	    [STALE_DISCONNECTED] = "the replica is not connected to the primary",
+	    [STALE_LAGGING] = "the replica lags behind the primary by more than max_lag",
 	    [STALE_SURPLUS] = "enough other copies are in sync",
-	    [STALE_WITHDRAWN] = "an operator is restarting or rebuilding it",
+	    [STALE_WITHDRAWN] = "an operator is restarting or rebuilding the replica",
 	};
 	const uint8_t reason = w->decision->detail;
 	snprintf(out, size, "%s: the copy on %s is stale: %s; %" PRIu32 " of %" PRIu32 " in sync",
@@ -209,7 +221,7 @@ static void write_unowned(const struct words *w, char *out, size_t size)
 	if (is_unfit && w->decision->count == UNFIT_STALE) {
 		snprintf(
 		    out, size,
-		    "%s: no owner for %s; this node cannot acquire it: no current copy is here",
+		    "%s: no owner for %s; this node cannot acquire it: its data is not current",
 		    w->role, w->span);
 		return;
 	}
@@ -230,10 +242,10 @@ static void write_generation(const struct words *w, char *out, size_t size)
 	if (decision->detail == CHANGE_ADD)
 		what = " has a vote";
 	if (decision->detail == CHANGE_ADD && decision->peer == NO_MEMBER)
-		who = "a member that this file does not name";
+		who = "a member that this configuration file does not name";
 	if (decision->detail != CHANGE_ADD && decision->detail != CHANGE_REMOVE) {
 		who = "";
-		what = "this member adopted the others' newer voter set";
+		what = "this member adopted the other members' newer set of voters";
 	}
 	snprintf(out, size, "generation %" PRIu64 ": %s%s; a majority is %" PRIu32 " of %" PRIu32,
 	         decision->epoch, who, what, decision->count / 2 + 1, decision->count);
@@ -243,7 +255,7 @@ static void write_forced(const struct words *w, char *out, size_t size)
 {
 	snprintf(out, size, "quorum was forced on %s%s: %s",
 	         w->decision->peer == NO_MEMBER ? "a former member" : w->peer,
-	         w->decision->detail != 0 ? ", with the others declared off" : "",
+	         w->decision->detail != 0 ? ", with the other members declared powered off" : "",
 	         w->decision->text == NULL ? "" : w->decision->text);
 }
 
@@ -252,8 +264,8 @@ static void write_clock_slewed(const struct words *w, char *out, size_t size)
 	const uint32_t ppm = w->decision->count;
 
 	snprintf(out, size,
-	         "the clock of this host runs %u.%u %% %s, more than the %d %% that promises allow "
-	         "for: a time daemon slews it (chrony: maxslewrate); %s meanwhile",
+	         "the clock of this host runs %u.%u %% %s, more than the %d %% drift that leases "
+	         "allow for: a time daemon slews it (chrony: maxslewrate); %s meanwhile",
 	         ppm / 10000, ppm / 1000 % 10, w->decision->detail == 1 ? "fast" : "slow",
 	         DRIFT_PER_MILLE / 10,
 	         w->decision->detail == 1 ? "promises are longer" : "leases are shorter");
@@ -264,14 +276,15 @@ static void write_fencing(const struct words *w, char *out, size_t size)
 	const bool is_pair = w->decision->role == 0;
 	snprintf(out, size, "%s%sfencing %s (incarnation %" PRIu64 ", at most %s): %s", w->role,
 	         is_pair ? "" : ": ", w->peer, w->decision->epoch, w->span,
-	         is_pair ? "this node continues alone once it is off"
-	                 : "it may still run the role, without quorum for a lease");
+	         is_pair ? "this node continues alone once the other node is powered off"
+	                 : "that node may still run the role, without quorum for a lease");
 }
 
 static void write_alone_unstored(const struct words *w, char *out, size_t size)
 {
 	snprintf(out, size,
-	         "cannot continue without %s: the state is not stored; %s until a write succeeds",
+	         "cannot continue without node %s: the state file is not written; this node is %s "
+	         "until a write succeeds",
 	         w->peer, w->decision->detail != 0 ? "silent" : "waiting");
 }
 
@@ -285,8 +298,8 @@ static void write_fence_failed(const struct words *w, char *out, size_t size)
 
 static void write_freed_by_off(const struct words *w, char *out, size_t size)
 {
-	snprintf(out, size, "%s: vote for %s at epoch %" PRIu64 " is free: %s %s", w->role, w->peer,
-	         w->decision->epoch, w->other,
+	snprintf(out, size, "%s: vote for %s at epoch %" PRIu64 " can go to another node: %s %s",
+	         w->role, w->peer, w->decision->epoch, w->other,
 	         w->decision->count != 0 ? "reports that node powered off"
 	                                 : "had that node fenced");
 }
@@ -295,8 +308,8 @@ static void write_status_fails(const struct words *w, char *out, size_t size)
 {
 	snprintf(out, size,
 	         w->decision->count != 0
-	             ? "the fence agent of %s reports it off, although it was heard just before: "
-	               "check the agent, then reload"
+	             ? "the fence agent of %s reports it off, although the node was heard just "
+	               "before: check the agent, then reload"
 	             : "the fence agent of %s reports no status: fencing with it is likely to fail",
 	         w->peer);
 }
@@ -323,13 +336,14 @@ static void write_may_run(const struct words *w, char *out, size_t size)
 
 static void write_witness_empty(const struct words *w, char *out, size_t size)
 {
-	const char *why = w->decision->count == 0
-	                      ? "has no votes yet"
-	                      : "has lost votes, as when a backup or an empty disk takes its place";
+	const char *why =
+	    w->decision->count == 0
+		? "has no stored votes yet"
+		: "has lost stored votes, as when a backup or an empty disk takes its place";
 
 	snprintf(out, size,
-	         "%s %s: it votes after a minute with a majority of members that have their state; "
-	         "without them, use force-quorum",
+	         "witness %s %s: it votes after a minute with a majority of members that have "
+	         "their state; without them, use force-quorum",
 	         w->peer, why);
 }
 
@@ -409,7 +423,7 @@ static void armed(const struct words *w, char *out, size_t size)
 {
 	bool typed = w->decision->peer != NO_MEMBER;
 	snprintf(out, size, "cluster maintenance ended%s%s: failover is possible again",
-	         typed ? ", requested on " : ", as its time ran out", typed ? w->peer : "");
+	         typed ? ", requested on " : ", as its time limit ran out", typed ? w->peer : "");
 }
 
 static void request_refused(const struct words *w, char *out, size_t size)
@@ -431,8 +445,8 @@ static void incarnation_taken(const struct words *w, char *out, size_t size)
 		    w->decision->epoch);
 	else
 		snprintf(out, size,
-		         "peers have seen a later incarnation of this member: continuing as "
-		         "incarnation %" PRIu64,
+		         "other members have seen a later incarnation (run number) of this member: "
+		         "continuing as incarnation %" PRIu64,
 		         w->decision->epoch);
 }
 
@@ -446,8 +460,8 @@ static const struct sentence {
 } sentences[DECISIONS] = {
     [DECISION_JOINED] = {"joined", LEVEL_INFO, .write = joined},
     [DECISION_STATE_LOST] = {"state-lost", LEVEL_WARNING, .text =
-	"no usable state is stored here: does not vote until a new cluster is formed, or the "
-	"others have admitted it again"},
+	"no usable state is stored here: this member does not vote until a new cluster is "
+	"formed, or the others have admitted it again"},
     [DECISION_FORMED] = {"cluster-formed", LEVEL_INFO, .text =
 	"formed a new cluster: every member was heard, and none had a state"},
     [DECISION_ABSTENTION_OVER] = {"may-vote", LEVEL_INFO, .text =
@@ -467,7 +481,8 @@ static const struct sentence {
 	"no quorum: only {count} of {total} voters are reachable; no role can be acquired here"},
     [DECISION_SEEKING] = {"seeking", LEVEL_INFO, .write = write_seeking},
     [DECISION_WITHDRAWN] = {"withdrawn", LEVEL_INFO, .text =
-	"{role}: candidacy withdrawn at epoch {epoch}: {count} of {total} votes, not a majority"},
+	"{role}: candidacy withdrawn at epoch {epoch}: this node got {count} of {total} votes, "
+	"not a majority"},
     [DECISION_TAKEN] = {"acquired", LEVEL_WARNING, .text =
 	"{role}: acquired at epoch {epoch}: {count} of {total} votes, lease {span}"},
     [DECISION_UP] = {"up", LEVEL_WARNING, .text =
@@ -489,38 +504,40 @@ static const struct sentence {
     [DECISION_NEAR_ENOUGH] = {"voters-fast-enough", LEVEL_INFO, .text =
 	"a majority of the voters answers fast enough for the lease again"},
     [DECISION_PROMISE_LAPSED] = {"promise-lapsed", LEVEL_INFO, .text =
-	"every promise from an earlier, longer lease has expired: after a reboot this member "
-	"abstains for {span}"},
+	"every vote promised under an earlier, longer lease has expired: after a reboot this "
+	"member now abstains from voting for only {span}"},
     [DECISION_RELEASING] = {"releasing", LEVEL_WARNING, .write = write_releasing},
     [DECISION_RELEASED] = {"released", LEVEL_WARNING, .write = write_released},
     [DECISION_FAILED_HERE] = {"failed", LEVEL_ERROR, .write = write_failed_here},
     [DECISION_UNFIT] = {"unfit", LEVEL_WARNING, .write = write_unfit},
-    [DECISION_FIT] = {"fit", LEVEL_INFO, .text = "{role}: this node can own it"},
+    [DECISION_FIT] = {"fit", LEVEL_INFO, .text = "{role}: this node is now able to own the role"},
     [DECISION_PENALTY] = {"penalty", LEVEL_WARNING, .write = write_penalty},
     [DECISION_PENALTY_GONE] = {"penalty-gone", LEVEL_INFO, .text =
 	"{role}: no penalty for failing probes on this node any more"},
     [DECISION_IN_SYNC] = {"copy-in-sync", LEVEL_WARNING, .text =
-	"{role}: the copy on {peer} is in sync; {count} of {total} are"},
+	"{role}: the copy on {peer} is in sync; {count} of {total} copies of the data are in sync"},
     [DECISION_STALE] = {"copy-stale", LEVEL_WARNING, .write = write_stale},
     [DECISION_SEEDED] = {"seeded", LEVEL_WARNING, .text =
-	"{role}: seeded from the data on this node, requested on {peer}"},
+	"{role}: the data on this node was made the role's initial data (seeded), requested on "
+	"{peer}"},
     [DECISION_DATA_LOSS] = {"data-loss-accepted", LEVEL_ERROR, .text =
-	"{role}: continues from the copy on this node, requested on {peer}: writes that only "
-	"other copies have are lost; those copies are kept aside"},
+	"{role}: continues from the copy of the data on this node, requested on {peer}: writes "
+	"that only other copies have are lost; those copies are kept aside"},
     [DECISION_ROLLED_BACK] = {"copy-rolled-back", LEVEL_ERROR, .text =
 	"{role}: the copy on this node has less data than before, as after a restore from a "
-	"backup: it is not promoted"},
+	"backup: it is not promoted to primary"},
     [DECISION_WANTED] = {"wanted", LEVEL_WARNING, .write = write_wanted},
     [DECISION_PAUSED] = {"paused", LEVEL_WARNING, .text =
-	"paused, requested on {peer}: this node acquires no roles"},
-    [DECISION_RESUMED] = {"resumed", LEVEL_WARNING, .text = "resumed, requested on {peer}"},
+	"paused by an operator on {peer}: this node acquires no roles"},
+    [DECISION_RESUMED] = {"resumed", LEVEL_WARNING, .text =
+	"resumed by an operator on {peer}: this node may acquire roles again"},
     [DECISION_RESTARTING] = {"restarting", LEVEL_INFO, .write = write_restarting},
     [DECISION_CLEARED] = {"cleared", LEVEL_WARNING, .text =
 	"{role}: failures cleared, requested on {peer}: will be retried"},
     [DECISION_REQUEST_REFUSED] = {"request-refused", LEVEL_WARNING, .write = request_refused},
     [DECISION_INCARNATION_TAKEN] = {"incarnation-taken", LEVEL_WARNING, .write = incarnation_taken},
     [DECISION_EPOCHS_RESERVED] = {"epochs-reserved", LEVEL_DEBUG, .text =
-	"reserving epochs up to {epoch} on disk"},
+	"reserving epochs (ownership numbers) up to {epoch} in the state file"},
     [DECISION_SHARED] = {"resource-shared", LEVEL_WARNING, .text =
 	"{role}: a resource that this configuration adds may still be up in another role, as "
 	"configured on another node: it starts when that node has reloaded"},
@@ -531,11 +548,12 @@ static const struct sentence {
     [DECISION_UNOWNED] = {"unowned", LEVEL_ERROR, .write = write_unowned},
     [DECISION_FENCING] = {"fencing", LEVEL_WARNING, .write = write_fencing},
     [DECISION_FENCED] = {"fenced", LEVEL_WARNING, .text =
-	"{peer} fenced, power-off confirmed after {span}: votes for its incarnations up to "
-	"{epoch} are free"},
+	"{peer} fenced, power-off confirmed after {span}: votes promised to it (up to "
+	"incarnation {epoch}) can now go to another node"},
     [DECISION_FENCE_FAILED] = {"fence-failed", LEVEL_ERROR, .write = write_fence_failed},
     [DECISION_FENCE_CANCELLED] = {"fence-cancelled", LEVEL_WARNING, .text =
-	"{peer} need not be fenced any more; its agent may have powered it off already"},
+	"fencing of {peer} is cancelled, as it is no longer needed; its fence agent may have "
+	"powered it off already"},
     [DECISION_FREED_BY_OFF] = {"vote-freed", LEVEL_WARNING, .write = write_freed_by_off},
     [DECISION_NOT_OFF] = {"fence-disproved", LEVEL_ERROR, .text =
 	"{peer} was not fenced: its fence agent reported success but the node is alive, or it "
@@ -549,68 +567,71 @@ static const struct sentence {
 	"expires that much earlier"},
     [DECISION_CLOCK_SLEWED] = {"clock-slewed", LEVEL_WARNING, .write = write_clock_slewed},
     [DECISION_CLOCK_STEADY] = {"clock-steady", LEVEL_INFO, .text =
-	"the clock of this host runs at its own rate again"},
+	"the clock of this host runs at its normal rate again"},
     [DECISION_PATH_SILENT] = {"network-lost", LEVEL_WARNING, .write = path_silent},
     [DECISION_PATH_HEARD] = {"network-back", LEVEL_INFO, .write = path_heard},
     [DECISION_MAY_RUN] = {"may-run", LEVEL_ERROR, .write = write_may_run},
     [DECISION_PROVEN_DOWN] = {"confirmed-down", LEVEL_WARNING, .text =
-	"{role}: confirmed down on {peer}, where it might still have run"},
+	"{role}: now confirmed down on {peer}, where the role might still have been running"},
     [DECISION_DISBELIEVED] = {"epoch-disbelieved", LEVEL_ERROR, .text =
-	"{peer} reports epoch {epoch}, which is not believed: far beyond what this member knows, "
-	"or rising too fast; the key of {peer} may be compromised"},
+	"{peer} reports epoch {epoch}, which is ignored as implausible: far beyond what this "
+	"member knows, or rising too fast; the key of {peer} may be compromised"},
     [DECISION_INCARNATION_DISBELIEVED] = {"incarnation-disbelieved", LEVEL_ERROR, .text =
-	"{peer} reports incarnation {epoch} of this member, which no second member confirms: not "
-	"believed"},
+	"{peer} reports incarnation (run number) {epoch} of this member, which no second member "
+	"confirms: the report is ignored"},
     [DECISION_RECORD_DISBELIEVED] = {"commands-disbelieved", LEVEL_ERROR, .text =
-	"{role}: {peer} reports new commands all the time: only one a second is believed; "
-	"the key of {peer} may be compromised"},
+	"{role}: {peer} reports new operator commands all the time: only one per second is "
+	"accepted; the key of {peer} may be compromised"},
     [DECISION_FOUND_OFF] = {"found-off", LEVEL_WARNING, .text =
-	"{peer} is powered off: no heartbeat for {span}, and its fence agent confirms it to "
-	"{other}"},
+	"{peer} is powered off: no heartbeat for {span}, and its fence agent, run by {other}, "
+	"confirms it"},
     [DECISION_STATUS_WORKS] = {"fence-status-works", LEVEL_INFO, .text =
-	"the fence agent of {peer} reports it on, and took {span} to answer"},
+	"the fence agent of {peer} works: it reports the node powered on, and took {span} to "
+	"answer"},
     [DECISION_STATUS_FAILS] = {"fence-status-fails", LEVEL_WARNING, .write = write_status_fails},
     [DECISION_LEFT_OUT] = {"member-noisy", LEVEL_ERROR, .text =
 	"{peer} changes what it reports all the time: only one line a second about it is logged; "
 	"the key of {peer} may be compromised"},
     [DECISION_UNLISTED] = {"claim-ignored", LEVEL_ERROR, .text =
-	"{role}: {peer} claims it, but is not among its nodes here, nor in a configuration that a"
-	" second member has: ignored"},
+	"{role}: the claim of {peer} is ignored: it is not among the role's nodes in this "
+	"configuration, nor in one that a second member has"},
     [DECISION_TOO_MANY_ROLES] = {"too-many-roles", LEVEL_ERROR, .text =
 	"{peer} claims more than {count} roles that no other member has: the rest get no vote "
 	"here until a second node or this member has read the same configuration"},
     [DECISION_WAITS] = {"waiting", LEVEL_INFO, .text =
-	"{role}: {constraint}: waiting for at most {span}"},
+	"{role}: {constraint}: delaying the start for at most {span}"},
     [DECISION_WAITED] = {"waited", LEVEL_WARNING, .text =
-	"{role}: {constraint}; waited for {span}: starting without it"},
+	"{role}: {constraint}; waited for {span}: starting this role anyway"},
     [DECISION_DEFERRED] = {"deferred", LEVEL_WARNING, .write = write_deferred},
     [DECISION_HELD] = {"held", LEVEL_ERROR, .text =
 	"{role}: held without a majority at epoch {epoch}, as requested: another node may run it,"
 	" too"},
     [DECISION_FLAPS] = {"failover-limit", LEVEL_WARNING, .text =
-	"{role}: failed over as often as failover_limit allows ({count}): not again for {span}"},
+	"{role}: failed over as often as failover_limit allows ({count}): no further failover "
+	"for {span}"},
     [DECISION_QUARANTINED] = {"quarantined", LEVEL_WARNING, .text =
 	"{peer} has dropped out {count} times: in quarantine for {span}; it acquires only roles "
-	"that no other node can"},
+	"that no other node can run"},
     [DECISION_QUARANTINE_CLEARED] = {"quarantine-cleared", LEVEL_INFO, .text =
 	"{peer} is out of quarantine: cleared by an operator"},
     [DECISION_DISARMED] = {"maintenance", LEVEL_WARNING, .write = disarmed},
     [DECISION_ARMED] = {"maintenance-over", LEVEL_WARNING, .write = armed},
     [DECISION_WITNESS_NEEDED] = {"witness-needed", LEVEL_WARNING, .text =
-	"{role}: its lease needs the vote of {peer}: too few other members answer"},
+	"{role}: its lease needs the vote of witness {peer}: too few other members answer"},
     [DECISION_WITNESS_SPARE] = {"witness-spare", LEVEL_INFO, .text =
-	"{role}: members alone are a majority again; {peer} is not needed"},
+	"{role}: the members are a majority without the witness again; the vote of {peer} is no "
+	"longer needed"},
     [DECISION_WITNESS_EMPTY] = {"witness-empty", LEVEL_WARNING, .write = write_witness_empty},
     [DECISION_WITNESS_VOTES] = {"witness-votes", LEVEL_INFO, .text = "{peer} votes"},
     [DECISION_GENERATION] = {"voters-changed", LEVEL_WARNING, .write = write_generation},
     [DECISION_ALONE] = {"continues-alone", LEVEL_WARNING, .text =
-	"continuing alone: {peer} was fenced or has shut down"},
+	"this node is continuing alone: {peer} was fenced or has shut down"},
     [DECISION_FORCED] = {"quorum-forced", LEVEL_WARNING, .write = write_forced},
     [DECISION_FORCE_OPEN] = {"forced-quorum-open", LEVEL_WARNING, .text =
-	"the forced quorum is open: all its voters were heard and their earlier promises have "
-	"expired, so their votes now count"},
+	"the forced quorum is now in effect: all its voters were heard and the votes that they "
+	"promised earlier have expired, so their votes now count"},
     [DECISION_FORCE_CONTESTED] = {"force-contested", LEVEL_ERROR, .text =
-	"the forced quorum of {peer} waits for all members, which may have a majority of their "
+	"the quorum forced on {peer} waits for all members, which may have a majority of their "
 	"own; connect them, or switch them off and force the quorum again"},
     [DECISION_FENCE_DELAYED] = {"fence-delayed", LEVEL_WARNING, .text =
 	"fencing {peer} in {span}: if it is only cut off, it may fence this node first"},
@@ -618,8 +639,8 @@ static const struct sentence {
 	"not fencing {peer}: it may have continued without this node; waiting for it (if it is "
 	"off and stays off: force-quorum --others-are-off)"},
     [DECISION_PARTNER_FORGOT] = {"partner-state-lost", LEVEL_WARNING, .text =
-	"{peer} has lost its state and may have run alone before: commands given"
-	" there meanwhile are lost, check status"},
+	"{peer} has lost its state and may have run alone before: operator commands given there "
+	"meanwhile are lost; check `failoverd status`"},
     [DECISION_ALONE_NOT_STORED] = {"alone-not-stored", LEVEL_ERROR, .write = write_alone_unstored},
 };
 /* clang-format on */

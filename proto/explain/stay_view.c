@@ -56,22 +56,27 @@ static const struct {
 	const char *word, *text;
 } reasons[STAY_REASONS] = {
     [STAY_NONE] = {"", ""},
-    [STAY_NO_NODE] = {"no-node", "no other node can run {follower}"},
-    [STAY_LEADER] = {"leader-unfit", "{node} cannot acquire {leader}"},
-    [STAY_FAILED] = {"failed", "{follower} has already failed on {node}"},
-    [STAY_UNPROVEN] = {"not-ready", "{node} is not known to be ready for both roles"},
+    [STAY_NO_NODE] = {"no-node", "no other node can run role {follower}"},
+    [STAY_LEADER] = {"leader-unfit", "node {node} cannot acquire role {leader}"},
+    [STAY_FAILED] = {"failed", "role {follower} has already failed on node {node}"},
+    [STAY_UNPROVEN] = {"not-ready", "node {node} is not known to be ready to run both roles"},
     [STAY_QUARANTINE] = {"quarantine", "{node} is in quarantine"},
-    [STAY_CONSTRAINT] = {"constraint", "it cannot move to {node}: {constraint}"},
-    [STAY_BROKEN] = {"family-failed", "{role} would move, too, and has failed twice on {node}"},
-    [STAY_PRIORITY] = {"priority",
-                       "{role} would have to leave {node}, but its priority is not lower"},
+    [STAY_CONSTRAINT] = {"constraint", "the role cannot move to {node}: {constraint}"},
+    [STAY_BROKEN] = {"family-failed",
+                     "role {role} would have to move, too, and has failed twice on {node}"},
+    [STAY_PRIORITY] =
+	{"priority",
+         "role {role} would have to leave {node} to make room, but its priority is not lower"},
     [STAY_INFLUENCE] = {"no-influence", "{node} could run both roles, but `influence = no` is set"},
-    [STAY_MAINTENANCE] = {"maintenance", "it moves to {node} only after the maintenance"},
-    [STAY_PAUSED] = {"paused", "it does not move to {node} while {owner} is paused"},
+    [STAY_MAINTENANCE] = {"maintenance",
+                          "the role moves to {node} only after the maintenance has ended"},
+    [STAY_PAUSED] = {"paused",
+                     "the role does not move to {node} while its owner {owner} is paused"},
     [STAY_LIMIT] = {"failover-limit", "{follower} has reached its failover_limit"},
     [STAY_BACK_OFF] = {"back-off",
                        "the role came back recently, and moves to {node} in {seconds} s"},
-    [STAY_PENDING] = {"pending", "the role is due to move to {node}; {owner} decides when"},
+    [STAY_PENDING] = {"pending",
+                      "the role is due to move to {node}; its owner {owner} decides when"},
 };
 
 const char *stay_word(enum stay_reason reason)

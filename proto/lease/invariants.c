@@ -47,15 +47,16 @@ static bool a_promise_was_renewed_before_now(const struct voter *voter, struct i
 const char *voter_check(const struct voter *voter, struct instant now)
 {
 	if (!a_granted_epoch_is_covered_by_top(voter))
-		return "no granted epoch exceeds the voter's top epoch";
+		return "a voter must not have voted for an epoch above its highest recorded epoch";
 	if (!top_is_covered_by_what_was_seen(voter))
-		return "the voter's top epoch does not exceed the highest epoch seen";
+		return "a voter's highest recorded epoch must not exceed the highest epoch that it "
+		       "has seen";
 	if (!a_promise_names_its_epoch_and_page(voter))
-		return "a promise names its epoch and page";
+		return "a promised vote must name its epoch and the heartbeat that requested it";
 	if (!a_promise_ends_after_it_was_renewed(voter))
-		return "a promise ends after it was renewed";
+		return "a promised vote must not expire before its last renewal";
 	if (!a_promise_was_renewed_before_now(voter, now))
-		return "a promise was renewed before now";
+		return "the last renewal of a promised vote must not be in the future";
 	return NULL;
 }
 
@@ -130,25 +131,26 @@ static bool the_disk_knows_nothing_newer(const struct role *role)
 static const char *claim_check(const struct role *role, struct instant now)
 {
 	if (!nothing_is_up_without_a_claim(role))
-		return "nothing is up without a claim";
+		return "a role must not be up on a node that does not claim it";
 	if (!a_release_stops_the_resources(role))
-		return "a release stops the resources";
+		return "a node that releases a role must be stopping the role's resources";
 	if (!what_may_run_is_being_released(role))
-		return "a role that may still run is being released";
+		return "a role that is reported as possibly still running must be in the process "
+		       "of being released";
 	if (!a_claim_has_an_epoch(role))
-		return "a claim has an epoch";
+		return "a node's claim to a role must have an epoch number";
 	if (!the_local_voter_has_seen_the_epoch(role))
-		return "the local voter has seen the epoch";
+		return "a node must not claim a role at an epoch that its own voter has not seen";
 	if (!an_owner_has_a_lease(role, now))
-		return "an owner has a lease";
+		return "the owner of a role must have an unexpired lease";
 	if (!a_lease_was_confirmed_before_now(role, now))
-		return "a lease was confirmed before now";
+		return "the last confirmation of a lease must not be in the future";
 	if (!a_seeker_withdraws_in_time(role, now))
-		return "a node that seeks votes withdraws in time";
+		return "a node that requests votes for a role must give up by its deadline";
 	if (!only_an_owner_carries_out_commands(role))
-		return "only an owner carries out commands";
+		return "only the owner of a role may carry out operator commands for it";
 	if (!the_disk_knows_nothing_newer(role))
-		return "the state on disk is not newer than the state in memory";
+		return "the state on disk must not be newer than the state in memory";
 	return NULL;
 }
 
@@ -205,19 +207,21 @@ static bool it_leaves_without_a_claim(const struct member *m)
 static const char *whole_check(const struct member *m)
 {
 	if (!its_tables_are_within_their_limits(m))
-		return "the member's tables are within their limits";
+		return "the member's internal tables must stay within their size limits";
 	if (!nothing_is_stored_that_was_not_asked_for(m))
-		return "nothing is stored that was not asked for";
+		return "the member must not count more writes of its state file as completed than "
+		       "it requested";
 	if (!has_a_voter(m))
-		return "there is at least one voter";
+		return "the cluster must have at least one voter";
 	if (!it_abstains_until_its_promises_are_over(m))
-		return "the member abstains until its promises are over";
+		return "the member must abstain from voting until the votes that it may have "
+		       "promised have expired";
 	if (!it_sleeps_until_something_is_due(m))
-		return "the member sleeps until something is due";
+		return "the member's next wake-up time must be in the future";
 	if (!it_wakes_for_the_next_heartbeat(m))
-		return "the member wakes for the next heartbeat";
+		return "the member must wake up in time to send its next heartbeat";
 	if (!it_leaves_without_a_claim(m))
-		return "the member leaves without a claim";
+		return "a member that has shut down must not claim any role";
 	return NULL;
 }
 
@@ -264,11 +268,11 @@ static const char *kept_role_check(const struct kept_role *kept, struct instant 
 {
 	struct voter voter = voter_of(kept);
 	if (kept->role == 0)
-		return "every role has a name";
+		return "every role saved by the previous worker process must have a name";
 	if (!its_states_exist(kept))
-		return "the kept states are valid";
+		return "the role states saved by the previous worker process must be valid";
 	if (!what_is_up_has_an_epoch(kept))
-		return "a role that is up has an epoch";
+		return "a role that is up must have an epoch number";
 	return voter_check(&voter, now);
 }
 
@@ -276,7 +280,8 @@ const char *kept_check(const struct kept *kept, struct instant now)
 {
 	const char *broken = NULL;
 	if (kept->role_count > ROLES_MAX || kept->peer_count > MEMBERS_MAX)
-		return "the kept tables are within their limits";
+		return "the tables saved by the previous worker process must be within their size "
+		       "limits";
 	for (uint8_t r = 0; r < kept->role_count && broken == NULL; r++)
 		broken = kept_role_check(&kept->roles[r], now);
 	return broken;

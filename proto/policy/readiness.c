@@ -16,7 +16,7 @@
 #include "proto/state/voter_set.h"
 #include "proto/witness/passive.h"
 
-static_assert(MEMBERS_MAX <= 16, "a set of members fits 16 bits");
+static_assert(MEMBERS_MAX <= 16, "a set of members must fit into 16 bits");
 
 enum { SETTLING_HEARTBEATS = 3 };
 
@@ -309,15 +309,17 @@ static const struct {
 	const char *word, *text;
 } reasons[READINESS_REASONS] = {
     [READY] = {"", ""},
-    [READINESS_DISK] = {"disk-not-writable", "it cannot write its state to disk"},
-    [READINESS_FENCE] = {"cannot-fence", "it has no working fence agent for the owner"},
+    [READINESS_DISK] = {"disk-not-writable", "the node cannot write its state to disk"},
+    [READINESS_FENCE] = {"cannot-fence",
+                         "the node has no working fence agent for the role's owner"},
     [READINESS_LIMIT] = {"failover-limit", "failover_limit is reached"},
-    [READINESS_QUORUM] = {"no-quorum", "it cannot get a majority of the remaining voters"},
-    [READINESS_WITNESS] = {"witness-not-writable", "it cannot write to the witness"},
-    [READINESS_VOTER_DISK] = {"voter-disk-not-writable",
-                              "it needs a voter that cannot write its state"},
-    [READINESS_MUTE] = {"may-not-vote-yet", "it has just started and may not vote yet"},
-    [READINESS_UNHEARD] = {"unreachable", "it is unreachable"},
+    [READINESS_QUORUM] = {"no-quorum", "the node cannot get a majority of the remaining voters"},
+    [READINESS_WITNESS] = {"witness-not-writable", "the node cannot write to the witness"},
+    [READINESS_VOTER_DISK] =
+	{"voter-disk-not-writable",
+         "the node needs the vote of a member that cannot write its state to disk"},
+    [READINESS_MUTE] = {"may-not-vote-yet", "the node has just started and may not vote yet"},
+    [READINESS_UNHEARD] = {"unreachable", "the node is unreachable"},
 };
 
 const char *readiness_word(enum readiness readiness)

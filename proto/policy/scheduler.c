@@ -13,11 +13,13 @@
 #include <string.h>
 
 static_assert(MEMBERS_MAX <= (int)COST_AVOIDED,
-              "a place in `nodes` weighs less than any other cost");
+              "a node's position in `nodes` must weigh less than any other placement cost");
 
-static_assert(MEMBERS_MAX - 1 <= COST_PENALTY / COST_PENALTY_ONE, "all other nodes may be better");
+static_assert(MEMBERS_MAX - 1 <= COST_PENALTY / COST_PENALTY_ONE,
+              "the penalty cost must have room for all other nodes being better");
 
-static_assert(ROLES_MAX <= 64, "the followers of a role fit COST_SPLITS");
+static_assert(ROLES_MAX <= 64,
+              "the number of roles that run with one role must fit into COST_SPLITS");
 
 static const struct constraint UNCONSTRAINED = {CONSTRAINT_NONE, 0};
 

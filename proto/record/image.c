@@ -294,6 +294,8 @@ enum code image_read(const uint8_t *bytes, size_t length, struct setup *setup, s
 	read_object(&codec, &member_schema, m);
 	m->setup = setup;
 	if (codec.has_failed || codec.at != length || !is_sound(setup, m))
-		return error_set(error, CODE_INVALID, "the state of the member cannot be read");
+		return error_set(
+		    error, CODE_INVALID,
+		    "the member's state in the recording is invalid and cannot be read");
 	return CODE_OK;
 }

@@ -11,7 +11,7 @@
 
 #include "proto/base/rate_limit.h"
 
-static_assert(PATHS_MAX <= 8, "admission_recent.seen_on has a bit for each path");
+static_assert(PATHS_MAX <= 8, "admission_recent.seen_on must have a bit for each network path");
 
 enum {
 	/* The page rate limit of a peer: four pages at 500 heartbeats a second, the most that a
@@ -317,7 +317,7 @@ static enum refusal check_page(struct admission *admission, struct message *mess
 
 	if (!statement_read(&message->reader, held, body) ||
 	    !wire_peek(body->bytes, body->length, &stamp))
-		return malformed(error, "a page of a heartbeat is cut short");
+		return malformed(error, "a page of the received heartbeat is truncated");
 	/* The stamps of another cluster cannot be compared with those in the replay window. */
 	if (cluster_ids_conflict(admission->cluster_id, wire_peek_cluster_id(body->bytes)))
 		return REFUSAL_CLUSTER_ID;
@@ -333,7 +333,8 @@ static enum refusal check_page(struct admission *admission, struct message *mess
 	if (wire_decode(body->bytes, body->length, page, error) != CODE_OK)
 		return REFUSAL_MALFORMED;
 	if (page->cluster != admission->cluster || page->sender != peer->id)
-		return malformed(error, "the signed statement names another cluster or member");
+		return malformed(error, "the signed heartbeat names another cluster or sender than "
+		                        "the datagram that carries it");
 	return REFUSAL_NONE;
 }
 
@@ -451,10 +452,11 @@ const char *refusal_word(enum refusal refusal)
 const char *refusal_advice(enum refusal refusal)
 {
 	static const char *const texts[REFUSALS] = {
-	    [REFUSAL_JUNK] = "not a datagram of this protocol",
-	    [REFUSAL_VERSION] = "another major version of the protocol: upgrade the older member",
-	    [REFUSAL_WRONG_CLUSTER] =
-		"the name in [cluster] or the key of this member differs: compare both files",
+	    [REFUSAL_JUNK] = "not a datagram of the failoverd protocol",
+	    [REFUSAL_VERSION] =
+		"the sender uses another major version of the protocol: upgrade the older member",
+	    [REFUSAL_WRONG_CLUSTER] = "the name in [cluster] or the key of this member differs: "
+				      "compare both configuration files",
 	    [REFUSAL_UNKNOWN_MEMBER] = "the sender is not in this configuration",
 	    [REFUSAL_BAD_TAG] =
 		"the sender's key is not in this configuration: compare the keys in both files",
@@ -463,7 +465,7 @@ const char *refusal_advice(enum refusal refusal)
 		"across NAT, the answers may be blocked, or two hosts may use the same key",
 	    [REFUSAL_REPLAY] = "the network delays or duplicates datagrams; if it continues, two "
 			       "hosts may use the same key, or traffic is being replayed",
-	    [REFUSAL_TOO_MANY] = "flood from the sender",
+	    [REFUSAL_TOO_MANY] = "the sender exceeds the rate limit for datagrams",
 	    [REFUSAL_BAD_SIGNATURE] = "the datagram is sealed, but not signed by the sender: the "
 				      "key of this member may be stolen",
 	    [REFUSAL_MALFORMED] = "the datagram is authentic, but its content is not valid",

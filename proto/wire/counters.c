@@ -99,13 +99,16 @@ enum code wire_get_counters(struct reader *reader, struct heartbeat *page, struc
 	const uint64_t us = pack_fixed(&codec, 0, CLOCK_BYTES);
 	page->has_clock = us != NO_CLOCK;
 	if (page->has_clock && us > (uint64_t)CLOCK_MAX_NS / 1000)
-		return error_set(error, CODE_INVALID, "counters: the clock is out of range");
+		return error_set(
+		    error, CODE_INVALID,
+		    "invalid heartbeat: the clock value in its counters is out of range");
 	page->clock.ns = page->has_clock ? (int64_t)us * 1000 : 0;
 	page->disarm.left_ms = (uint32_t)pack_number(&codec, 0, 32);
 	for (uint8_t i = 0; i < page->echo_count; i++)
 		page->echoes[i] = pack_echo(&codec, page->echoes[i]);
 	reader_part(reader, codec.at);
 	if (codec.has_failed)
-		return error_set(error, CODE_INVALID, "counters: cut short, or too large");
+		return error_set(error, CODE_INVALID,
+		                 "invalid heartbeat: its counters are truncated or too large");
 	return CODE_OK;
 }

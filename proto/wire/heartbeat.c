@@ -25,14 +25,17 @@ static enum code check_timing(struct timing timing, struct error *error)
 
 	if (timing.heartbeat.ns <= 0 || timing.heartbeat.ns > timing.lease.ns)
 		return error_set(error, CODE_INVALID,
-		                 "heartbeat of %lld ns: must be above 0 and at most the lease",
+		                 "invalid heartbeat: its interval of %lld ns must be above 0 and "
+		                 "at most the lease",
 		                 (long long)timing.heartbeat.ns);
 	if (timing.lease.ns > longest)
-		return error_set(error, CODE_INVALID, "lease of %lld ns: at most ten minutes",
+		return error_set(error, CODE_INVALID,
+		                 "invalid heartbeat: its lease time of %lld ns exceeds ten minutes",
 		                 (long long)timing.lease.ns);
 	if (timing.release.ns <= 0 || timing.release.ns > longest)
 		return error_set(error, CODE_INVALID,
-		                 "release of %lld ns: must be above 0 and at most ten minutes",
+		                 "invalid heartbeat: its release time of %lld ns must be above 0 "
+		                 "and at most ten minutes",
 		                 (long long)timing.release.ns);
 	return CODE_OK;
 }
@@ -49,28 +52,32 @@ static enum code check_echo(const struct heartbeat *heartbeat, uint8_t index, st
 	const struct echo *echo = &heartbeat->echoes[index];
 
 	if (echo->member == 0 || echo->member == heartbeat->sender)
-		return error_set(error, CODE_INVALID,
-		                 "echo %u in the heartbeat: of no member or of the sender itself",
-		                 index);
+		return error_set(
+		    error, CODE_INVALID,
+		    "invalid heartbeat: acknowledgement %u names no member, or the sender itself",
+		    index);
 	if (!is_incarnation(echo->stamp.incarnation))
 		return error_set(error, CODE_INVALID,
-		                 "echo %u in the heartbeat: impossible incarnation %u", index,
-		                 echo->stamp.incarnation);
+		                 "invalid heartbeat: acknowledgement %u has the impossible "
+		                 "incarnation number %u",
+		                 index, echo->stamp.incarnation);
 	if (echo->path_count > PATHS_MAX)
 		return error_set(error, CODE_INVALID,
-		                 "echo %u in the heartbeat: %u paths, at most %d", index,
-		                 echo->path_count, PATHS_MAX);
+		                 "invalid heartbeat: acknowledgement %u lists %u networks, at most "
+		                 "%d are allowed",
+		                 index, echo->path_count, PATHS_MAX);
 	for (uint8_t i = 0; i < echo->path_count; i++)
 		if (echo->paths[i].loss_percent > 100)
-			return error_set(
-			    error, CODE_INVALID,
-			    "echo %u in the heartbeat: path %u: impossible loss of %u %%", index, i,
-			    echo->paths[i].loss_percent);
+			return error_set(error, CODE_INVALID,
+			                 "invalid heartbeat: acknowledgement %u reports for "
+			                 "network %u an impossible packet loss of %u %%",
+			                 index, i, echo->paths[i].loss_percent);
 	for (uint8_t i = 0; i < index; i++)
 		if (heartbeat->echoes[i].member == echo->member)
 			return error_set(error, CODE_INVALID,
-			                 "echo %u in the heartbeat: same member as echo %u", index,
-			                 i);
+			                 "invalid heartbeat: acknowledgement %u is for the same "
+			                 "member as acknowledgement %u",
+			                 index, i);
 	return CODE_OK;
 }
 
@@ -100,28 +107,33 @@ static enum code check_request(const struct heartbeat *heartbeat, uint8_t index,
 	const struct request *request = &heartbeat->requests[index];
 
 	if (request->id == 0)
-		return error_set(error, CODE_INVALID, "request %u in the heartbeat: id 0", index);
+		return error_set(error, CODE_INVALID,
+		                 "invalid heartbeat: operator request %u has id 0", index);
 	if ((unsigned)request->kind >= REQUEST_KINDS)
 		return error_set(error, CODE_INVALID,
-		                 "request %u in the heartbeat: unknown kind %u", index,
-		                 (unsigned)request->kind);
+		                 "invalid heartbeat: operator request %u is of unknown kind %u",
+		                 index, (unsigned)request->kind);
 	if ((unsigned)request->purpose >= (request->kind == REQUEST_MOVE ? MOVE_PURPOSES : 1))
-		return error_set(error, CODE_INVALID,
-		                 "request %u in the heartbeat: unknown purpose %u", index,
-		                 (unsigned)request->purpose);
+		return error_set(
+		    error, CODE_INVALID,
+		    "invalid heartbeat: operator request %u has the unknown purpose code %u", index,
+		    (unsigned)request->purpose);
 	if ((request->role != 0) != request_needs[request->kind].role)
-		return error_set(error, CODE_INVALID,
-		                 "request %u in the heartbeat: %s with%s a role", index,
-		                 request_word(request->kind), request->role == 0 ? "out" : "");
+		return error_set(
+		    error, CODE_INVALID,
+		    "invalid heartbeat: operator request %u is a %s command with%s a role", index,
+		    request_word(request->kind), request->role == 0 ? "out" : "");
 	if (request_needs[request->kind].target && request->target == 0)
 		return error_set(error, CODE_INVALID,
-		                 "request %u in the heartbeat: %s without a member", index,
-		                 request_word(request->kind));
+		                 "invalid heartbeat: operator request %u is a %s command without a "
+		                 "target member",
+		                 index, request_word(request->kind));
 	for (uint8_t i = 0; i < index; i++)
 		if (heartbeat->requests[i].id == request->id)
-			return error_set(error, CODE_INVALID,
-			                 "request %u in the heartbeat: same id as request %u",
-			                 index, i);
+			return error_set(
+			    error, CODE_INVALID,
+			    "invalid heartbeat: operator request %u has the same id as request %u",
+			    index, i);
 	return CODE_OK;
 }
 
@@ -130,84 +142,116 @@ static enum code check_answer(const struct heartbeat *heartbeat, uint8_t index, 
 	const struct answer *answer = &heartbeat->answers[index];
 
 	if (answer->requester == 0 || answer->request == 0)
-		return error_set(error, CODE_INVALID,
-		                 "answer %u in the heartbeat: to no member or to request 0", index);
+		return error_set(
+		    error, CODE_INVALID,
+		    "invalid heartbeat: answer %u is addressed to no member, or to request id 0",
+		    index);
 	if ((unsigned)answer->verdict >= VERDICTS)
 		return error_set(error, CODE_INVALID,
-		                 "answer %u in the heartbeat: unknown verdict %u", index,
-		                 (unsigned)answer->verdict);
+		                 "invalid heartbeat: answer %u has the unknown result code %u",
+		                 index, (unsigned)answer->verdict);
 	if (answer->verdict == VERDICT_UNFIT && answer->detail >= UNFIT_REASONS)
 		return error_set(error, CODE_INVALID,
-		                 "answer %u in the heartbeat: unknown reason %u", index,
-		                 answer->detail);
+		                 "invalid heartbeat: answer %u has the unknown reason code %u",
+		                 index, answer->detail);
 	for (uint8_t i = 0; i < index; i++)
 		if (heartbeat->answers[i].requester == answer->requester &&
 		    heartbeat->answers[i].request == answer->request)
-			return error_set(error, CODE_INVALID,
-			                 "answer %u in the heartbeat: same request as answer %u",
-			                 index, i);
+			return error_set(
+			    error, CODE_INVALID,
+			    "invalid heartbeat: answer %u is for the same request as answer %u",
+			    index, i);
+	return CODE_OK;
+}
+
+/* Only a node of the role may report the facts that decide where the role runs. */
+static enum code check_placement(const struct role_report *report, uint8_t index,
+                                 struct error *error)
+{
+	if (report->placed && !report->is_candidate)
+		return error_set(error, CODE_INVALID,
+		                 "invalid heartbeat: role entry %u says that an operator moved the "
+		                 "role to the sender, which is not one of its nodes",
+		                 index);
+	if (report->penalty != 0 && !report->is_candidate)
+		return error_set(error, CODE_INVALID,
+		                 "invalid heartbeat: role entry %u has a probe penalty, but the "
+		                 "sender is not one of the role's nodes",
+		                 index);
+	if (report->readiness != READY && !report->is_candidate)
+		return error_set(error, CODE_INVALID,
+		                 "invalid heartbeat: role entry %u says that the sender is not "
+		                 "ready, but it is not one of the role's nodes",
+		                 index);
+	if (report->copy.state != COPY_UNKNOWN && !report->is_candidate)
+		return error_set(error, CODE_INVALID,
+		                 "invalid heartbeat: role entry %u reports replicated data, but "
+		                 "the sender is not one of the role's nodes",
+		                 index);
 	return CODE_OK;
 }
 
 static enum code check_claim(const struct role_report *report, uint8_t index, struct error *error)
 {
 	if ((unsigned)report->claim >= CLAIM_STATES)
-		return error_set(error, CODE_INVALID, "role %u in the heartbeat: unknown claim %u",
+		return error_set(error, CODE_INVALID,
+		                 "invalid heartbeat: role entry %u has the unknown claim state %u",
 		                 index, (unsigned)report->claim);
 	if ((unsigned)report->unfit >= UNFIT_REASONS)
-		return error_set(error, CODE_INVALID, "role %u in the heartbeat: unknown reason %u",
+		return error_set(error, CODE_INVALID,
+		                 "invalid heartbeat: role entry %u has the unknown reason code %u",
 		                 index, (unsigned)report->unfit);
 	if ((unsigned)report->phase >= ROLE_PHASES)
-		return error_set(error, CODE_INVALID, "role %u in the heartbeat: unknown phase %u",
+		return error_set(error, CODE_INVALID,
+		                 "invalid heartbeat: role entry %u has the unknown phase code %u",
 		                 index, (unsigned)report->phase);
 	if (report->claim != CLAIM_NONE && !report->is_candidate)
 		return error_set(error, CODE_INVALID,
-		                 "role %u in the heartbeat: %s, but the sender is no candidate",
+		                 "invalid heartbeat: role entry %u is in state %s, but the sender "
+		                 "is not one of the role's nodes",
 		                 index, claim_word(report->claim));
 	if (report->successor != 0 && !report->is_candidate)
-		return error_set(
-		    error, CODE_INVALID,
-		    "role %u in the heartbeat: a successor, but the sender is no candidate", index);
+		return error_set(error, CODE_INVALID,
+		                 "invalid heartbeat: role entry %u names a next owner, but the "
+		                 "sender is not one of the role's nodes",
+		                 index);
 	if (report->fences && !report->is_candidate)
 		return error_set(error, CODE_INVALID,
-		                 "role %u in the heartbeat: fences, but the sender is no candidate",
+		                 "invalid heartbeat: role entry %u asks for fencing, but the "
+		                 "sender is not one of the role's nodes",
 		                 index);
 	if (report->may_run && report->claim != CLAIM_RELEASING)
 		return error_set(error, CODE_INVALID,
-		                 "role %u in the heartbeat: may run, but is not releasing", index);
+		                 "invalid heartbeat: role entry %u says that the role may still "
+		                 "run, but the sender is not releasing it",
+		                 index);
 	if (report->expired && report->claim != CLAIM_RELEASING)
 		return error_set(error, CODE_INVALID,
-		                 "role %u in the heartbeat: expired, but is not releasing", index);
+		                 "invalid heartbeat: role entry %u reports an expired lease, but "
+		                 "the sender is not releasing the role",
+		                 index);
 	if (report->gated && report->claim == CLAIM_NONE)
 		return error_set(error, CODE_INVALID,
-		                 "role %u in the heartbeat: gated, but has no claim", index);
+		                 "invalid heartbeat: role entry %u reports a packet gate, but the "
+		                 "sender does not claim the role",
+		                 index);
 	if (report->in_maintenance && report->claim != CLAIM_HOLDING)
 		return error_set(error, CODE_INVALID,
-		                 "role %u in the heartbeat: in maintenance, but not holding",
+		                 "invalid heartbeat: role entry %u reports maintenance, but the "
+		                 "sender does not own the role",
 		                 index);
-	if (report->placed && !report->is_candidate)
-		return error_set(error, CODE_INVALID,
-		                 "role %u in the heartbeat: placed, but the sender is no candidate",
-		                 index);
-	if (report->penalty != 0 && !report->is_candidate)
-		return error_set(
-		    error, CODE_INVALID,
-		    "role %u in the heartbeat: a penalty, but the sender is no candidate", index);
-	if (report->readiness != READY && !report->is_candidate)
-		return error_set(
-		    error, CODE_INVALID,
-		    "role %u in the heartbeat: not ready, but the sender is no candidate", index);
-	if (report->copy.state != COPY_UNKNOWN && !report->is_candidate)
-		return error_set(error, CODE_INVALID,
-		                 "role %u in the heartbeat: a copy, but the sender is no candidate",
-		                 index);
+	if (check_placement(report, index, error) != CODE_OK)
+		return CODE_INVALID;
 	if (report->claim != CLAIM_NONE && report->claim_epoch == 0)
-		return error_set(error, CODE_INVALID, "role %u in the heartbeat: %s at epoch 0",
-		                 index, claim_word(report->claim));
+		return error_set(
+		    error, CODE_INVALID,
+		    "invalid heartbeat: role entry %u is in state %s, but has no epoch number",
+		    index, claim_word(report->claim));
 	if (report->claim != CLAIM_NONE && report->successor != 0)
 		return error_set(error, CODE_INVALID,
-		                 "role %u in the heartbeat: %s and names a successor", index,
-		                 claim_word(report->claim));
+		                 "invalid heartbeat: role entry %u is in state %s, but already "
+		                 "names a next owner",
+		                 index, claim_word(report->claim));
 	return CODE_OK;
 }
 
@@ -219,24 +263,30 @@ static enum code check_role(const struct heartbeat *heartbeat, uint8_t index, st
 	if (code != CODE_OK)
 		return code;
 	if (report->role == 0 && report->number == 0)
-		return error_set(error, CODE_INVALID, "role %u in the heartbeat: id 0", index);
+		return error_set(error, CODE_INVALID,
+		                 "invalid heartbeat: role entry %u has role id 0", index);
 	if (report->top > EPOCH_MAX || report->granted > EPOCH_MAX ||
 	    report->claim_epoch > EPOCH_MAX || report->record.epoch > EPOCH_MAX)
-		return error_set(error, CODE_INVALID,
-		                 "role %u in the heartbeat: an epoch that no cluster reaches",
-		                 index);
+		return error_set(
+		    error, CODE_INVALID,
+		    "invalid heartbeat: role entry %u has an impossibly large epoch number", index);
 	if (report->holder != 0 &&
 	    (report->granted == 0 || !is_incarnation(report->by.incarnation)))
 		return error_set(error, CODE_INVALID,
-		                 "role %u in the heartbeat: grant at epoch 0 or by nothing", index);
+		                 "invalid heartbeat: role entry %u has a vote without a valid "
+		                 "epoch or incarnation number",
+		                 index);
 	if (report->holder == 0 && (report->granted != 0 || report->by.incarnation != 0 ||
 	                            report->by.seq != 0 || report->endless))
-		return error_set(error, CODE_INVALID,
-		                 "role %u in the heartbeat: grant to no member", index);
+		return error_set(
+		    error, CODE_INVALID,
+		    "invalid heartbeat: role entry %u has a vote that is granted to no member",
+		    index);
 	if (report->record.wanted != WANTED_STARTED && report->record.wanted != WANTED_STOPPED)
 		return error_set(error, CODE_INVALID,
-		                 "role %u in the heartbeat: unknown wanted state %u", index,
-		                 (unsigned)report->record.wanted);
+		                 "invalid heartbeat: role entry %u has the unknown target state %u "
+		                 "(neither started nor stopped)",
+		                 index, (unsigned)report->record.wanted);
 	return CODE_OK;
 }
 
@@ -254,7 +304,8 @@ static enum code check_roles_differ(const struct heartbeat *heartbeat, struct er
 		for (uint8_t i = 0; i < r; i++)
 			if (roles[i].role == roles[r].role && roles[i].number == roles[r].number)
 				return error_set(error, CODE_INVALID,
-				                 "role %u in the heartbeat: same role as role %u",
+				                 "invalid heartbeat: role entry %u is for the same "
+				                 "role as entry %u",
 				                 r, i);
 	}
 	return CODE_OK;
@@ -265,17 +316,20 @@ static enum code check_fenced(const struct heartbeat *heartbeat, uint8_t index, 
 	const struct fenced *fenced = &heartbeat->fenced[index];
 
 	if (fenced->member == 0 || fenced->member == heartbeat->sender)
-		return error_set(error, CODE_INVALID,
-		                 "fenced %u in the heartbeat: no member or the sender itself",
-		                 index);
+		return error_set(
+		    error, CODE_INVALID,
+		    "invalid heartbeat: fencing report %u names no member, or the sender itself",
+		    index);
 	if (!is_incarnation(fenced->incarnation))
-		return error_set(error, CODE_INVALID,
-		                 "fenced %u in the heartbeat: impossible incarnation %u", index,
-		                 fenced->incarnation);
+		return error_set(
+		    error, CODE_INVALID,
+		    "invalid heartbeat: fencing report %u has the impossible incarnation number %u",
+		    index, fenced->incarnation);
 	for (uint8_t i = 0; i < index; i++)
 		if (heartbeat->fenced[i].member == fenced->member)
 			return error_set(error, CODE_INVALID,
-			                 "fenced %u in the heartbeat: same member as fenced %u",
+			                 "invalid heartbeat: fencing report %u is for the same "
+			                 "member as report %u",
 			                 index, i);
 	return CODE_OK;
 }
@@ -286,8 +340,9 @@ static enum code check_released(const struct heartbeat *heartbeat, uint8_t index
 	const struct released *released = &heartbeat->released[index];
 
 	if (released->member == 0 || released->role == 0)
-		return error_set(error, CODE_INVALID,
-		                 "released %u in the heartbeat: no member or no role", index);
+		return error_set(
+		    error, CODE_INVALID,
+		    "invalid heartbeat: role release report %u names no member or no role", index);
 	return CODE_OK;
 }
 
@@ -313,7 +368,7 @@ static enum code check_list(const struct heartbeat *heartbeat, const struct list
 
 	if (count > list->most)
 		return error_set(error, CODE_INVALID,
-		                 "the heartbeat has %u %s, at most %u are allowed", count,
+		                 "invalid heartbeat: it has %u %s, at most %u are allowed", count,
 		                 list->name, list->most);
 	for (uint8_t i = 0; i < count; i++) {
 		enum code code = list->check(heartbeat, i, error);
@@ -326,25 +381,31 @@ static enum code check_list(const struct heartbeat *heartbeat, const struct list
 enum code heartbeat_check(const struct heartbeat *heartbeat, struct error *error)
 {
 	if (heartbeat->unsure_epoch > EPOCH_MAX)
-		return error_set(error, CODE_INVALID, "the heartbeat's unsure epoch is too large");
+		return error_set(error, CODE_INVALID,
+		                 "invalid heartbeat: the epoch number up to which the sender is "
+		                 "unsure of its votes is too large");
 	if (heartbeat->cluster == 0 || heartbeat->sender == 0)
-		return error_set(error, CODE_INVALID, "the heartbeat's cluster or sender is 0");
+		return error_set(error, CODE_INVALID,
+		                 "invalid heartbeat: its cluster id or sender id is 0");
 	if (!is_incarnation(heartbeat->stamp.incarnation))
-		return error_set(error, CODE_INVALID, "incarnation %u",
+		return error_set(error, CODE_INVALID,
+		                 "invalid heartbeat: its sender has the impossible incarnation %u",
 		                 heartbeat->stamp.incarnation);
 	if (heartbeat->has_clock && (heartbeat->clock.ns < 0 || heartbeat->clock.ns > CLOCK_MAX_NS))
-		return error_set(error, CODE_INVALID, "the heartbeat's clock is out of range");
+		return error_set(error, CODE_INVALID,
+		                 "invalid heartbeat: the sender's clock value is out of range");
 	if (heartbeat->disarm.left_ms > DISARM_MAX_MS)
-		return error_set(
-		    error, CODE_INVALID,
-		    "the heartbeat announces cluster maintenance for %u ms, at most %d are allowed",
-		    heartbeat->disarm.left_ms, DISARM_MAX_MS);
+		return error_set(error, CODE_INVALID,
+		                 "invalid heartbeat: it announces cluster maintenance for %u ms, "
+		                 "at most %d are allowed",
+		                 heartbeat->disarm.left_ms, DISARM_MAX_MS);
 	enum code code = check_timing(heartbeat->timing, error);
 	if (code != CODE_OK)
 		return code;
 	if (!heartbeat->has_requests && heartbeat->request_count + heartbeat->answer_count > 0)
 		return error_set(error, CODE_INVALID,
-		                 "the heartbeat has requests on a page that says it has none");
+		                 "invalid heartbeat: it has operator requests on a page that is "
+		                 "marked as having none");
 	for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
 		code = check_list(heartbeat, &lists[i], error);
 		if (code != CODE_OK)

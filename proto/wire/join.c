@@ -15,10 +15,13 @@ enum { MAGIC_BYTES = 8, HASH_AT = MAGIC_BYTES, PROOF_AT = HASH_AT + JOIN_KEY_BYT
 
 static const char magic[] = "FOVJOIN1";
 
-static_assert(sizeof magic == MAGIC_BYTES + 1, "with its zero");
-static_assert(JOIN_TOKEN_BYTES >= crypto_generichash_KEYBYTES_MIN, "a token is a BLAKE2b key");
+static_assert(sizeof magic == MAGIC_BYTES + 1,
+              "the magic string must be MAGIC_BYTES long, plus its terminating zero");
+static_assert(JOIN_TOKEN_BYTES >= crypto_generichash_KEYBYTES_MIN,
+              "a join token must be long enough to be a BLAKE2b key");
 static_assert(JOIN_KEY_BYTES == crypto_scalarmult_BYTES, "X25519");
-static_assert((int)JOIN_KEY_BYTES == (int)AUTH_KEY_BYTES, "a hash is a key");
+static_assert((int)JOIN_KEY_BYTES == (int)AUTH_KEY_BYTES,
+              "a join hash must have the size of an authentication key");
 
 bool join_token_read(const char *text, struct join_token *token)
 {

@@ -9,7 +9,8 @@
 
 /* The window must hold a heartbeat, its extra pages for generation and fencing, and the next first
  * page. */
-static_assert(LOSS_WINDOW == 64 && PAGES_MAX + 3 <= LOSS_WINDOW, "a heartbeat fits the window");
+static_assert(LOSS_WINDOW == 64 && PAGES_MAX + 3 <= LOSS_WINDOW,
+              "all pages of one heartbeat must fit into the window that tracks packet loss");
 
 void page_set_add(struct page_set *set, struct stamp stamp, bool is_first)
 {

@@ -8,7 +8,8 @@
 
 #include "proto/base/bytes.h"
 
-static_assert(REPLY_BYTES_MAX / REPLY_PIECE_BYTES < UINT16_MAX, "pieces have two bytes");
+static_assert(REPLY_BYTES_MAX / REPLY_PIECE_BYTES < UINT16_MAX,
+              "the number of pieces of a reply must fit into two bytes");
 
 size_t reply_piece_size(uint32_t length, uint16_t number)
 {

@@ -6,7 +6,7 @@
 
 #include <assert.h>
 
-static_assert(LOSS_WINDOW == 64, "the window is one word");
+static_assert(LOSS_WINDOW == 64, "the replay window must be exactly one 64-bit word");
 
 bool replay_window_is_news(const struct replay_window *heard, struct stamp stamp)
 {

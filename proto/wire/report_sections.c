@@ -123,9 +123,10 @@ enum code wire_get_resources(struct reader *reader, struct heartbeat *heartbeat,
 			wire_get_text(&part, report.reason, sizeof report.reason);
 		}
 		if (part.truncated)
-			return error_set(error, CODE_INVALID,
-			                 "resource %u in the heartbeat: cut short",
-			                 heartbeat->resource_count);
+			return error_set(
+			    error, CODE_INVALID,
+			    "resource report %u in the received heartbeat is truncated",
+			    heartbeat->resource_count);
 		/* A later version may add states and fields. */
 		if (state >= RESOURCE_STATES || heartbeat->resource_count == RESOURCES_PER_PAGE)
 			continue;
@@ -142,7 +143,7 @@ enum {
 	DIGEST_BYTES = 16,
 };
 static_assert(MATCH_FIXED_BYTES + MATCH_DIGESTS_MAX * DIGEST_BYTES <= UINT8_MAX,
-              "a byte has the length");
+              "the length of a [match] report must fit into one byte");
 
 void wire_put_matches(struct writer *writer, const struct heartbeat *heartbeat)
 {
@@ -184,7 +185,7 @@ enum code wire_get_matches(struct reader *reader, struct heartbeat *heartbeat, s
 		get_digests(&part, &report);
 		if (part.truncated)
 			return error_set(error, CODE_INVALID,
-			                 "match %u in the heartbeat: cut short",
+			                 "[match] report %u in the received heartbeat is truncated",
 			                 heartbeat->match_count);
 		/* A later version may add states and fields. */
 		if (state >= MATCH_STATES || heartbeat->match_count == MATCHES_PER_PAGE)

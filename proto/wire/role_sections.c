@@ -252,12 +252,14 @@ enum code wire_get_roles(struct reader *reader, struct heartbeat *heartbeat, str
 	while (reader->left > 0) {
 		if (heartbeat->role_count == PAGE_ROLES_MAX)
 			return error_set(error, CODE_INVALID,
-			                 "more than %d reports of roles on a heartbeat page",
+			                 "the received heartbeat has more than the allowed %d role "
+			                 "reports on one page",
 			                 PAGE_ROLES_MAX);
 		struct role_report *report = &heartbeat->roles[heartbeat->role_count++];
 		if (!get_role(reader, report))
 			return error_set(error, CODE_INVALID,
-			                 "the heartbeat has an impossible in-sync set or copy");
+			                 "the received heartbeat has an invalid report on "
+			                 "replicated data or its in-sync copies");
 		flip_grant(heartbeat, report);
 	}
 	return CODE_OK;
@@ -370,7 +372,8 @@ static uint8_t bits_of(const struct role_report *report)
 
 static void pack_candidate(struct codec *codec, struct role_report *report)
 {
-	_Static_assert(UNFIT_REASONS <= 16, "the reason has four bits");
+	_Static_assert(UNFIT_REASONS <= 16,
+	               "the reason why a node cannot own a role must fit into four bits");
 	uint8_t state = (uint8_t)((unsigned)report->claim | (unsigned)report->phase << 2 |
 	                          (unsigned)report->unfit << 4);
 	pack_u8(codec, &state);
@@ -475,8 +478,10 @@ enum code wire_get_brief(struct reader *reader, struct heartbeat *heartbeat, str
 	struct codec codec = varint_reader(reader->bytes, reader->left);
 	while (codec.at < codec.size && !codec.has_failed) {
 		if (heartbeat->role_count == PAGE_ROLES_MAX)
-			return error_set(error, CODE_INVALID,
-			                 "more than %d roles on a heartbeat page", PAGE_ROLES_MAX);
+			return error_set(
+			    error, CODE_INVALID,
+			    "the received heartbeat has more than the allowed %d roles on one page",
+			    PAGE_ROLES_MAX);
 		struct role_report *report = &heartbeat->roles[heartbeat->role_count++];
 		*report = (struct role_report){0};
 		pack_report(&codec, heartbeat, report);
@@ -484,6 +489,7 @@ enum code wire_get_brief(struct reader *reader, struct heartbeat *heartbeat, str
 	}
 	if (codec.has_failed)
 		return error_set(error, CODE_INVALID,
-		                 "the heartbeat section is cut short, or has an impossible value");
+		                 "this section of the received heartbeat is truncated, or has an "
+		                 "impossible value");
 	return CODE_OK;
 }

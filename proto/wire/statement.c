@@ -13,7 +13,8 @@
 
 #include "proto/base/bytes.h"
 
-static_assert(STATEMENT_PAGES_MAX < 64, "confirmation.missing has a bit for each page");
+static_assert(STATEMENT_PAGES_MAX < 64,
+              "confirmation.missing must have a bit for each heartbeat page");
 
 bool statement_equal(const struct page_body *a, const struct page_body *b)
 {
@@ -27,7 +28,8 @@ enum code statement_add(struct statement *statement, const struct heartbeat *pag
 	struct page_body body;
 
 	if (statement->added == STATEMENT_PAGES_MAX)
-		return error_set(error, CODE_TOO_LARGE, "the heartbeat has more than %d pages",
+		return error_set(error, CODE_TOO_LARGE,
+		                 "the outgoing heartbeat needs more than the allowed %d pages",
 		                 STATEMENT_PAGES_MAX);
 	const enum code code = wire_encode(page, body.bytes, &body.length, error);
 	if (code != CODE_OK)

@@ -240,9 +240,10 @@ static enum code get_fenced(struct reader *reader, struct heartbeat *heartbeat, 
 	uint8_t count = (uint8_t)reader_take(reader, 1);
 
 	if (count > MEMBERS_MAX)
-		return error_set(error, CODE_INVALID,
-		                 "the heartbeat section has %u entries, at most %d are allowed",
-		                 count, MEMBERS_MAX);
+		return error_set(
+		    error, CODE_INVALID,
+		    "the received heartbeat lists %u fenced nodes, at most %d are allowed", count,
+		    MEMBERS_MAX);
 	for (uint8_t i = 0; i < count; i++) {
 		heartbeat->fenced[i].member = reader_take(reader, 8);
 		heartbeat->fenced[i].incarnation = (uint32_t)reader_take(reader, 4);
@@ -268,9 +269,10 @@ static enum code get_released(struct reader *reader, struct heartbeat *heartbeat
 	const uint8_t count = (uint8_t)reader_take(reader, 1);
 
 	if (count > RELEASED_MAX)
-		return error_set(error, CODE_INVALID,
-		                 "the heartbeat section has %u entries, at most %d are allowed",
-		                 count, RELEASED_MAX);
+		return error_set(
+		    error, CODE_INVALID,
+		    "the received heartbeat lists %u released roles, at most %d are allowed", count,
+		    RELEASED_MAX);
 	for (uint8_t i = 0; i < count; i++) {
 		heartbeat->released[i].member = reader_take(reader, 8);
 		heartbeat->released[i].role = reader_take(reader, 8);
@@ -297,7 +299,8 @@ static enum code get_dropouts(struct reader *reader, struct heartbeat *heartbeat
 	heartbeat->dropouts.ago_ms = (uint32_t)reader_take(reader, 4);
 	if (heartbeat->dropouts.member == 0)
 		return error_set(error, CODE_INVALID,
-		                 "the heartbeat's dropout report names no member");
+		                 "the received heartbeat reports that a member dropped out, but "
+		                 "names no member");
 	return CODE_OK;
 }
 
@@ -409,9 +412,9 @@ static enum code get_generation(struct reader *reader, struct heartbeat *heartbe
 	forcing->recovery = (bits & BIT_RECOVERED) != 0 ? (uint32_t)reader_take(reader, 4) : 0;
 	wire_get_text(reader, forcing->reason, sizeof forcing->reason);
 	if (!reader->truncated && !generation_report_is_sound(report, heartbeat->voters))
-		return error_set(
-		    error, CODE_INVALID,
-		    "the heartbeat names a generation of voters that the sender cannot be in");
+		return error_set(error, CODE_INVALID,
+		                 "the received heartbeat describes a set of voters that is "
+		                 "impossible for its sender");
 	return CODE_OK;
 }
 
@@ -451,9 +454,10 @@ static_assert(LARGEST_BYTES - 4 + EMPTY_SET_BYTES <= ROOM_BYTES, "a page holds t
 static_assert(LARGEST_BYTES - (IDENTITIES_MAX - 2 * REPLICATED_RESOURCES_MAX) * 4 +
                       WIRE_COPIES_BYTES <=
                   ROOM_BYTES,
-              "and the largest with replicated data");
+              "a heartbeat page must hold the largest role report with replicated data");
 /* Only an owner reports on replicas, and it names no successor. */
-static_assert(WIRE_ROLE_BYTES - 9 - 4 + WIRE_COPIES_BYTES <= UINT8_MAX, "its length is one byte");
+static_assert(WIRE_ROLE_BYTES - 9 - 4 + WIRE_COPIES_BYTES <= UINT8_MAX,
+              "the length of a role report must fit into one byte");
 
 /* Fenced nodes are reported on an extra page; see page.c. */
 static_assert(FIXED_BYTES + FENCED_BYTES <= WIRE_BODY_BYTES,
@@ -647,9 +651,10 @@ enum code wire_encode(const struct heartbeat *heartbeat, uint8_t body[WIRE_BODY_
 
 	put_body(&writer, heartbeat);
 	if (writer.used > writer.capacity)
-		return error_set(error, CODE_TOO_LARGE,
-		                 "heartbeat page of %zu bytes, at most %d are allowed", writer.used,
-		                 WIRE_BODY_BYTES);
+		return error_set(
+		    error, CODE_TOO_LARGE,
+		    "the outgoing heartbeat page is too large: %zu bytes, at most %d are allowed",
+		    writer.used, WIRE_BODY_BYTES);
 	*length = writer.used;
 	return CODE_OK;
 }
@@ -680,11 +685,14 @@ size_t wire_brief_bytes(const struct heartbeat *page, const struct role_report *
 static enum code get_head(struct reader *reader, struct heartbeat *heartbeat, struct error *error)
 {
 	if (reader_take(reader, 4) != WIRE_MAGIC)
-		return error_set(error, CODE_INVALID, "head: not a page of this protocol");
+		return error_set(
+		    error, CODE_INVALID,
+		    "invalid heartbeat: its header is not that of the failoverd protocol");
 	uint8_t major = (uint8_t)reader_take(reader, 1);
 	if (major != WIRE_MAJOR)
 		return error_set(error, CODE_INVALID,
-		                 "head: the heartbeat has major version %u, this member has %d",
+		                 "the received heartbeat has major protocol version %u, but this "
+		                 "member uses version %d",
 		                 major, WIRE_MAJOR);
 	heartbeat->minor = (uint8_t)reader_take(reader, 1);
 	reader_part(reader, 2); /* skip the statement's length */
@@ -694,22 +702,23 @@ static enum code get_head(struct reader *reader, struct heartbeat *heartbeat, st
 	heartbeat->cluster_id = reader_take(reader, 8);
 	heartbeat->echo_count = (uint8_t)reader_take(reader, 1);
 	if (heartbeat->echo_count > MEMBERS_MAX)
-		return error_set(error, CODE_INVALID,
-		                 "echoes: the heartbeat has %u entries, at most %d are allowed",
-		                 heartbeat->echo_count, MEMBERS_MAX);
+		return error_set(
+		    error, CODE_INVALID,
+		    "invalid heartbeat: it has %u acknowledgements, at most %d are allowed",
+		    heartbeat->echo_count, MEMBERS_MAX);
 	for (uint8_t i = 0; i < heartbeat->echo_count; i++) {
 		struct echo *echo = &heartbeat->echoes[i];
 		echo->member = reader_take(reader, 8);
 		echo->stamp = get_upper_stamp(reader);
 		echo->path_count = (uint8_t)reader_take(reader, 1);
 		if (echo->path_count > PATHS_MAX)
-			return error_set(
-			    error, CODE_INVALID,
-			    "echoes: the heartbeat has %u paths, at most %d are allowed",
-			    echo->path_count, PATHS_MAX);
+			return error_set(error, CODE_INVALID,
+			                 "invalid heartbeat: an acknowledgement lists %u networks, "
+			                 "at most %d are allowed",
+			                 echo->path_count, PATHS_MAX);
 	}
 	if (reader->truncated)
-		return error_set(error, CODE_INVALID, "head: cut short");
+		return error_set(error, CODE_INVALID, "invalid heartbeat: its header is truncated");
 	return CODE_OK;
 }
 
@@ -723,19 +732,19 @@ static enum code get_section(struct reader *reader, enum part where, unsigned *s
 	size_t i = 0;
 
 	if (part.truncated)
-		return error_set(error, CODE_INVALID, "heartbeat section of kind %u: cut short",
-		                 kind);
+		return error_set(error, CODE_INVALID,
+		                 "invalid heartbeat: its section of kind %u is truncated", kind);
 	while (i < SECTIONS && sections[i].kind != kind)
 		i++;
 	if (i == SECTIONS)
 		return CODE_OK;
 	if (sections[i].part != where)
 		return error_set(error, CODE_INVALID,
-		                 "%s: this section is in the wrong part of the heartbeat",
+		                 "invalid heartbeat: its section '%s' is in the wrong place",
 		                 sections[i].name);
 	if ((*seen & 1u << i) != 0)
 		return error_set(error, CODE_INVALID,
-		                 "%s: this section occurs a second time in the heartbeat",
+		                 "invalid heartbeat: its section '%s' occurs twice",
 		                 sections[i].name);
 	*seen |= 1u << i;
 	if (sections[i].get(&part, heartbeat, error) != CODE_OK) {
@@ -743,7 +752,9 @@ static enum code get_section(struct reader *reader, enum part where, unsigned *s
 		return CODE_INVALID;
 	}
 	if (part.truncated)
-		return error_set(error, CODE_INVALID, "%s: cut short", sections[i].name);
+		return error_set(error, CODE_INVALID,
+		                 "invalid heartbeat: its section '%s' is truncated",
+		                 sections[i].name);
 	return CODE_OK;
 }
 

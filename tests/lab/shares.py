@@ -24,7 +24,7 @@ SERVER_INDEX = 60
 LOST_SERVER = "10.77.0.61"
 READY_S = 60
 PORT, PEER_PORT = 2379, 2380
-NEEDED, FORGOT = "its lease needs the vote of share", "share has lost votes"
+NEEDED, FORGOT = "its lease needs the vote of witness share", "share has lost stored votes"
 
 
 class Directory:

@@ -150,7 +150,7 @@ def test_a_message_that_is_in_the_slot_already_does_not_shorten_the_wait(sbd, ke
     cluster = sbd(msgwait, "2m", **keys).boot()
     beta = cluster.members["beta"].host
     if "verify" not in keys:
-        cluster.wait_log("beta", "the fence agent of alpha reports it on")
+        cluster.wait_log("beta", "the fence agent of alpha works: it reports the node powered on")
     since = boottime()
     beta.start("sbd", [*cluster.sbd, "message", "alpha", "off"]).is_expected_to_end = True
     cluster.wait_for(lambda: "\toff" in beta.run([*cluster.sbd, "list"])[1], "it is in the slot")

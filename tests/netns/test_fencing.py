@@ -46,7 +46,9 @@ class Plugs:
         )
         self.cluster.boot()
         self.prober = self.cluster.probe("web")
-        self.cluster.wait_log("beta", "the fence agent of alpha reports it on")
+        self.cluster.wait_log(
+            "beta", "the fence agent of alpha works: it reports the node powered on"
+        )
 
     def set_mode(self, mode):
         (self.place / "mode").write_text(mode)
@@ -226,7 +228,7 @@ def test_who_is_heard_again_is_not_switched_off(plugs):
     lab.wait_asked("alpha")
     healed = boottime()
     lab.cluster.heal()
-    lab.cluster.wait_log("beta", "alpha need not be fenced any more", after=healed)
+    lab.cluster.wait_log("beta", "fencing of alpha is cancelled", after=healed)
     lab.cluster.wait_up("web")
     lab.cluster.settle()
 

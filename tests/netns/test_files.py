@@ -54,7 +54,7 @@ def test_an_owner_that_is_taken_out_of_nodes_hands_over(make, tmp_path):
     since = boottime()
     take_over(cluster, "alpha")
     cluster.wait_up("web", after="alpha")
-    cluster.wait_log("alpha", "no longer lets this node own it", since)
+    cluster.wait_log("alpha", "no longer lets this node own the role", since)
     cluster.wait_for(
         lambda: said(file) == ["started", "stopped", "started"],
         lambda: f"stopped here and started there: {said(file)}",

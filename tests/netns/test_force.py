@@ -76,12 +76,15 @@ In any case, earlier operator commands that the new voters do not know of are lo
     with calm(cluster, seconds=0):
         cluster.heal()
         cluster.wait_voters(*cluster.nodes)
-    forced = "quorum was forced on gamma, with the others declared off: user U at TIME: fire"
+    forced = (
+        "quorum was forced on gamma, with the other members declared powered off: "
+        "user U at TIME: fire"
+    )
     stories = [
         [
             forced,
-            "the forced quorum is open: all its voters were heard and their earlier promises "
-            "have expired, so their votes now count",
+            "the forced quorum is now in effect: all its voters were heard and the votes that "
+            "they promised earlier have expired, so their votes now count",
             f"generation 1: {first} has a vote; a majority is 2 of 2",
             f"generation 2: {second} has a vote; a majority is 2 of 3",
         ]

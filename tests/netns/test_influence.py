@@ -43,7 +43,10 @@ def test_a_broken_server_takes_its_address_to_the_idle_node(make, tmp_path):
 
     cluster.wait_up("server", B)
     cluster.probe("ip").wait_owner(B, 10)
-    cause = "ip went from alpha to beta: server, which follows it, can run only on another node"
+    cause = (
+        "ip went from alpha to beta: "
+        "server, which must run with this role, can run only on another node"
+    )
     wait_for_text(cluster, cause, "why", "ip")
 
 

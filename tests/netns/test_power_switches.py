@@ -173,7 +173,7 @@ def outlets(make, place, *units, **more):
 
 def test_an_agent_that_takes_a_time_out_of_zero_literally_works(make, tmp_path):
     cluster = outlets(make, tmp_path, "left", agent="fence_raritan_px3").boot()
-    cluster.wait_log("beta", "the fence agent of alpha reports it on")
+    cluster.wait_log("beta", "the fence agent of alpha works: it reports the node powered on")
 
 
 def test_one_of_two_ways_to_the_same_outlet_is_enough(make, tmp_path):
@@ -186,7 +186,7 @@ def test_one_of_two_ways_to_the_same_outlet_is_enough(make, tmp_path):
 def test_a_node_with_two_power_supplies_is_off_when_both_outlets_are(make, tmp_path):
     """Fault 64: one outlet is off, and the other keeps the node running."""
     cluster = outlets(make, tmp_path, "left", "right").boot()
-    cluster.wait_log("beta", "the fence agent of alpha reports it on")
+    cluster.wait_log("beta", "the fence agent of alpha works: it reports the node powered on")
     (tmp_path / "right.broken").touch()
     since = boottime()
     cluster.isolate("alpha")

@@ -97,8 +97,8 @@ def test_no_procedure_leaves_a_follower_down(make, tmp_path):
         beta=2,
     )
 
-    assert_refused(cluster, "move", "db", "--wait", naming="cache, which follows it")
-    assert_refused(cluster, "move", "db", B, naming="cache, which follows it")
+    assert_refused(cluster, "move", "db", "--wait", naming="cache, which must run with this role")
+    assert_refused(cluster, "move", "db", B, naming="cache, which must run with this role")
     assert_refused(cluster, "drain", A, naming="db: stays")
     assert_refused(cluster, "drain", A, B, naming="db: stays")
     assert cluster.command(A, "rehearse", "db")[0] == 1
@@ -316,8 +316,8 @@ def test_a_reload_names_a_role_that_it_displaces_on_another_node(make):
     plan = cluster.must(A, "reload", "--dry-run", "--force")
 
     assert (
-        "role test on beta: stopped: no node can take the role; no capacity left next to db\n"
-        in plan
+        "role test on beta: stopped: no node can take the role; "
+        "the node has no capacity left besides role db\n" in plan
     )
     assert "role test would be stopped" in cluster.command(C, "reload")[2]
     for name in (C, B, A):
@@ -339,7 +339,7 @@ def test_a_roll_is_refused_while_the_witness_cannot_be_written(make, tmp_path):
     set_share(share, A, "ro")
     wait_shown(share.cluster, DEGRADED, "alpha cannot write to witness share")
     assert_roll_refused(
-        share.cluster, tmp_path, "web: stops: alpha: it cannot write to the witness"
+        share.cluster, tmp_path, "web: stops: alpha: the node cannot write to the witness"
     )
 
 
@@ -349,7 +349,7 @@ def test_a_roll_is_refused_if_the_next_owner_needs_the_vote_of_the_last(make, tm
     wait_shown(cluster, 0)
     cut(cluster, B, "w1")
     wait_reason(cluster, B, "no-quorum", names=[A])
-    assert_roll_refused(cluster, tmp_path, "web: stops: beta: it cannot get a majority")
+    assert_roll_refused(cluster, tmp_path, "web: stops: beta: the node cannot get a majority")
 
 
 def test_a_roll_runs_no_command_if_a_link_broke_during_the_drain(make, tmp_path):

@@ -237,7 +237,9 @@ def test_without_a_weight_a_probe_bars_a_node(make, tmp_path, is_shared):
     moment = boottime()
     set_file(cluster, "disk", False, "beta")
     cluster.wait_log("beta", "web: released", moment)
-    assert cluster.said_anywhere("web: not possible here: disk: probe file ", moment)
+    assert cluster.said_anywhere(
+        "web: running this role is not possible here: disk: probe file ", moment
+    )
     assert cluster.holds_for(WAIT_S, lambda: cluster.status("beta").owner("web") is None)
     for node in ("alpha", "beta"):
         wait_status(cluster, f"! web cannot run on {node}: disk: probe file ")

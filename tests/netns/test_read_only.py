@@ -9,7 +9,7 @@ from lab.manual import Manual
 from lab.postgresql import PATIENCE, ROLE, PostgresCluster
 
 READER, ADDRESS = "db-read", "10.77.0.101"
-BARRED = "only on a node with a current copy of db"
+BARRED = "only on a node with a current copy of the data of db"
 
 
 @pytest.fixture

@@ -116,7 +116,7 @@ def test_a_standby_that_does_not_reach_the_witness_is_not_ready(make):
     wait_reason(cluster, "beta", "no-quorum", "majority", ["alpha", "beta"])
     assert standby(cluster, "beta") == (
         1,
-        "not ready for web: it cannot get a majority of the remaining voters",
+        "not ready for web: the node cannot get a majority of the remaining voters",
     )
     cluster.heal()
     wait_reason(cluster, "beta", None)

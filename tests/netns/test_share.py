@@ -177,7 +177,10 @@ def test_a_share_that_hangs_moves_nothing(directory, calm):
             "it hangs all the time",
             15,
         )
-    directory.cluster.wait_log("alpha", "witness share: unreachable: no answer within two leases")
+    directory.cluster.wait_log(
+        "alpha",
+        "witness share: unreachable: the witness store did not answer within two lease periods",
+    )
     directory.signal(signal.SIGCONT, "alpha", "beta")
     directory.cluster.wait_for(lambda: directory.health("alpha") == "good", "it answers again")
 

@@ -92,7 +92,7 @@ def test_the_node_that_wrote_last_dies_and_is_replaced(share):
     cluster.power_on("beta")
     cluster.wait_up("web", "beta")
     wait_witness_votes(cluster, "beta")
-    assert cluster.said_anywhere("share has lost votes") == []
+    assert cluster.said_anywhere("share has lost stored votes") == []
     cluster.must("alpha", "resume", "alpha")
     cluster.power_off("beta")
     cluster.wait_up("web", "alpha")
@@ -172,7 +172,7 @@ def test_check_tells_that_the_share_has_no_vote(share):
     cluster.settle()
     assert "no vote" not in cluster.command("alpha", "check")[1]
     share.store.restore()
-    cluster.wait_log("alpha", "share has lost votes")
+    cluster.wait_log("alpha", "share has lost stored votes")
     rows = [
         line
         for line in cluster.command("alpha", "check")[1].splitlines()

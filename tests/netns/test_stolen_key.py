@@ -52,9 +52,9 @@ def flagged(cluster, flag, name):
 @pytest.mark.parametrize(
     "name, lie, line, flag",
     [
-        ("w1", "claims", "web: w1 claims it, but is not among its nodes", "disbelieved"),
-        ("gamma", "claims", "web: gamma claims it, but is not among its nodes", "disbelieved"),
-        ("gamma", "sender", "names another cluster or member", None),
+        ("w1", "claims", "web: the claim of w1 is ignored", "disbelieved"),
+        ("gamma", "claims", "web: the claim of gamma is ignored", "disbelieved"),
+        ("gamma", "sender", "names another cluster or sender", None),
         ("gamma", "signature", "datagrams from gamma refused: bad-signature", None),
         ("gamma", "values", "datagrams from gamma refused: malformed", None),
         ("gamma", "lease", "datagrams from gamma refused: malformed", None),

@@ -22,7 +22,9 @@ def test_a_member_far_ahead_owns_a_role_only_where_no_other_can(make):
     cluster = make(roles=[Role("web", VIP)]).boot()
     cluster.restart_with("beta", paths.tool("distant"))
     wait_risk(cluster, f"beta {TOO_NEW}")
-    cluster.wait_log("beta", "web: not possible here: failoverd 0.900.0 here is too new")
+    cluster.wait_log(
+        "beta", "web: running this role is not possible here: failoverd 0.900.0 here is too new"
+    )
     code, _, error = cluster.command("w1", "move", "web", "beta")
     assert code == 1 and TOO_NEW in error
 

@@ -525,7 +525,7 @@ START_TEST(a_statement_for_another_cluster_or_member_is_refused)
 	b.page.cluster--;
 	b.page.sender++;
 	ck_assert_int_eq(harmless(next(1)), REFUSAL_MALFORMED);
-	ck_assert_ptr_nonnull(strstr(got.error.text, "another cluster or member"));
+	ck_assert_ptr_nonnull(strstr(got.error.text, "another cluster or sender"));
 }
 END_TEST
 
@@ -533,7 +533,7 @@ START_TEST(a_signed_page_that_says_nonsense_is_refused_with_the_reason)
 {
 	b.page.timing.heartbeat.ns = 0;
 	ck_assert_int_eq(harmless(next(1)), REFUSAL_MALFORMED);
-	ck_assert_ptr_nonnull(strstr(got.error.text, "heartbeat of 0 ns"));
+	ck_assert_ptr_nonnull(strstr(got.error.text, "its interval of 0 ns"));
 }
 END_TEST
 

@@ -183,7 +183,7 @@ START_TEST(impossible_brief_reports_are_refused)
 	before.bytes[at + 8] = 0;
 	body_refused(&before, "impossible");
 	cut.bytes[body_counters(&cut) - 1] = 0x80;
-	body_refused(&cut, "cut short");
+	body_refused(&cut, "truncated");
 }
 END_TEST
 
@@ -259,7 +259,7 @@ START_TEST(more_brief_reports_than_a_page_holds_are_refused)
 		page.roles[page.role_count].number = (uint8_t)(page.role_count + 1);
 	struct body body = body_of(&page);
 	body_grow_section(&body, body_section(&body, 13), one_more, sizeof one_more);
-	body_refused(&body, "more than 64 roles");
+	body_refused(&body, "more than the allowed 64 roles");
 }
 END_TEST
 

@@ -143,7 +143,7 @@ START_TEST(counters_that_are_cut_short_are_refused)
 	struct body body = body_of(&page);
 
 	while (body.length-- > body_counters(&body))
-		body_refused(&body, "counters: cut short");
+		body_refused(&body, "its counters are truncated");
 }
 END_TEST
 
@@ -158,7 +158,7 @@ START_TEST(a_clock_arrives_in_whole_microseconds_up_to_its_limit)
 	ck_assert_int_eq(body_decoded(&body).clock.ns, CLOCK_MAX_NS / 1000 * 1000);
 	page.clock.ns += 1000;
 	body = body_of(&page);
-	body_refused(&body, "the clock is out of range");
+	body_refused(&body, "the clock value in its counters is out of range");
 }
 END_TEST
 

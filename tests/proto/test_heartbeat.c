@@ -73,10 +73,10 @@ START_TEST(a_page_of_no_cluster_or_sender_or_incarnation_is_refused)
 	struct heartbeat page = page_plain();
 
 	page.cluster = 0;
-	refused(&page, "cluster or sender");
+	refused(&page, "cluster id or sender id");
 	page = page_plain();
 	page.sender = 0;
-	refused(&page, "cluster or sender");
+	refused(&page, "cluster id or sender id");
 	page = page_plain();
 	page.stamp.incarnation = 0;
 	refused(&page, "incarnation 0");
@@ -89,10 +89,10 @@ START_TEST(a_timing_that_cannot_be_meant_is_refused)
 		int64_t heartbeat_ms, lease_ms, release_ms;
 		const char *because;
 	} rows[] = {
-	    {0, 2000, 500, "heartbeat"},    {-1, 2000, 500, "heartbeat"},
-	    {2001, 2000, 500, "heartbeat"}, {200, 600001, 500, "lease"},
-	    {200, 2000, 0, "release"},      {200, 2000, -500, "release"},
-	    {200, 2000, 600001, "release"},
+	    {0, 2000, 500, "its interval"},     {-1, 2000, 500, "its interval"},
+	    {2001, 2000, 500, "its interval"},  {200, 600001, 500, "its lease"},
+	    {200, 2000, 0, "its release"},      {200, 2000, -500, "its release"},
+	    {200, 2000, 600001, "its release"},
 	};
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		struct heartbeat page = page_plain();
@@ -114,21 +114,21 @@ START_TEST(a_number_that_no_cluster_reaches_is_refused)
 	page.roles[0].top = EPOCH_MAX;
 	believed(&page);
 	page.roles[0].top = EPOCH_MAX + 1;
-	refused(&page, "role 0 in the heartbeat: an epoch that no cluster reaches");
+	refused(&page, "role entry 0 has an impossibly large epoch number");
 	page = page_with_role();
 	page.roles[0].record.epoch = UINT64_MAX;
-	refused(&page, "role 0 in the heartbeat: an epoch that no cluster reaches");
+	refused(&page, "role entry 0 has an impossibly large epoch number");
 	page = page_crowded();
 	page.echoes[2].stamp.incarnation = UINT32_MAX - 1;
-	refused(&page, "echo 2 in the heartbeat: impossible incarnation 4294967294");
+	refused(&page, "acknowledgement 2 has the impossible incarnation number 4294967294");
 	page = page_plain();
 	page.has_clock = true;
 	page.clock.ns = CLOCK_MAX_NS;
 	believed(&page);
 	page.clock.ns++;
-	refused(&page, "the heartbeat's clock is out of range");
+	refused(&page, "the sender's clock value is out of range");
 	page.clock.ns = -1;
-	refused(&page, "the heartbeat's clock is out of range");
+	refused(&page, "the sender's clock value is out of range");
 	page = page_plain();
 	page.disarm = (struct disarm_report){.counter = 1, .by = 1, .left_ms = DISARM_MAX_MS};
 	believed(&page);
@@ -144,10 +144,10 @@ START_TEST(a_number_that_no_cluster_reaches_is_refused)
 	page.roles[0].holder = 1;
 	page.roles[0].granted = 1;
 	page.roles[0].by = (struct stamp){UINT32_MAX, 1};
-	refused(&page, "role 0 in the heartbeat: grant at epoch 0 or by nothing");
+	refused(&page, "role entry 0 has a vote without a valid epoch or incarnation");
 	page = page_fenced();
 	page.fenced[1].incarnation = UINT32_MAX;
-	refused(&page, "fenced 1 in the heartbeat: impossible incarnation 4294967295");
+	refused(&page, "fencing report 1 has the impossible incarnation number 4294967295");
 }
 END_TEST
 
@@ -156,21 +156,21 @@ START_TEST(an_echo_names_another_member_once_with_something_heard)
 	struct heartbeat page = page_crowded();
 
 	page.echoes[3].member = page.echoes[1].member;
-	refused(&page, "echo 3 in the heartbeat: same member as echo 1");
+	refused(&page, "acknowledgement 3 is for the same member as acknowledgement 1");
 	page = page_crowded();
 	page.echoes[3].member = page.sender;
-	refused(&page, "echo 3");
+	refused(&page, "acknowledgement 3");
 	page.echoes[3].member = 0;
-	refused(&page, "echo 3");
+	refused(&page, "acknowledgement 3");
 	page = page_crowded();
 	page.echoes[0].stamp.incarnation = 0;
-	refused(&page, "echo 0 in the heartbeat: impossible incarnation 0");
+	refused(&page, "acknowledgement 0 has the impossible incarnation number 0");
 	page = page_crowded();
 	page.echoes[0].paths[2].loss_percent = 101;
-	refused(&page, "echo 0 in the heartbeat: path 2: impossible loss");
+	refused(&page, "acknowledgement 0 reports for network 2 an impossible packet loss");
 	page = page_crowded();
 	page.echoes[0].path_count = PATHS_MAX + 1;
-	refused(&page, "echo 0 in the heartbeat: 5 paths");
+	refused(&page, "acknowledgement 0 lists 5 networks");
 }
 END_TEST
 
@@ -179,21 +179,21 @@ START_TEST(a_request_names_what_its_kind_needs)
 	struct heartbeat page = page_crowded();
 
 	page.requests[1].id = 0;
-	refused(&page, "request 1 in the heartbeat: id 0");
+	refused(&page, "request 1 has id 0");
 	page.requests[1].id = page.requests[0].id;
-	refused(&page, "request 1 in the heartbeat: same id as request 0");
+	refused(&page, "request 1 has the same id as request 0");
 	page = page_crowded();
 	page.requests[1].kind = (enum request_kind)REQUEST_KINDS;
-	refused(&page, "request 1 in the heartbeat: unknown kind");
+	refused(&page, "request 1 is of unknown kind");
 	page.requests[1].kind = REQUEST_STOP;
 	page.requests[1].role = 0;
-	refused(&page, "request 1 in the heartbeat: stop without a role");
+	refused(&page, "request 1 is a stop command without a role");
 	page.requests[1].kind = REQUEST_PAUSE;
 	believed(&page);
 	page.requests[1].target = 0;
-	refused(&page, "request 1 in the heartbeat: pause without a member");
+	refused(&page, "request 1 is a pause command without a target member");
 	page.requests[1].role = 1;
-	refused(&page, "request 1 in the heartbeat: pause with a role");
+	refused(&page, "request 1 is a pause command with a role");
 }
 END_TEST
 
@@ -208,13 +208,13 @@ START_TEST(an_answer_is_to_one_request_of_somebody)
 	refused(&page, "answer 1");
 	page = page_crowded();
 	page.answers[1].requester = page.answers[0].requester;
-	refused(&page, "answer 1 in the heartbeat: same request as answer 0");
+	refused(&page, "answer 1 is for the same request as answer 0");
 	page = page_crowded();
 	page.answers[1].verdict = (enum verdict)VERDICTS;
-	refused(&page, "answer 1 in the heartbeat: unknown verdict");
+	refused(&page, "answer 1 has the unknown result code");
 	page = page_crowded();
 	page.answers[1].detail = UNFIT_REASONS;
-	refused(&page, "answer 1 in the heartbeat: unknown reason");
+	refused(&page, "answer 1 has the unknown reason");
 }
 END_TEST
 
@@ -231,41 +231,41 @@ START_TEST(a_role_report_contradicting_itself_is_refused)
 	struct heartbeat page = page_with_role();
 
 	page.roles[0].role = 0;
-	refused(&page, "role 0 in the heartbeat: id 0");
+	refused(&page, "role entry 0 has role id 0");
 	page = page_with_role();
 	page.roles[page.role_count++] = role_largest(20);
-	refused(&page, "role 1 in the heartbeat: same role as role 0");
+	refused(&page, "role entry 1 is for the same role as entry 0");
 	page = page_with_role();
 	page.roles[0].claim = CLAIM_HOLDING;
-	refused(&page, "role 0 in the heartbeat: holding and names a successor");
+	refused(&page, "role entry 0 is in state holding, but already names a next owner");
 	page.roles[0].successor = 0;
 	believed(&page);
 	page.roles[0].claim_epoch = 0;
-	refused(&page, "role 0 in the heartbeat: holding at epoch 0");
+	refused(&page, "role entry 0 is in state holding, but has no epoch");
 	page.roles[0].is_candidate = false;
-	refused(&page, "role 0 in the heartbeat: holding, but the sender is no candidate");
+	refused(&page, "role entry 0 is in state holding, but the sender is not one of");
 	page = page_with_role();
 	page.roles[0].granted = 0;
-	refused(&page, "role 0 in the heartbeat: grant");
+	refused(&page, "role entry 0 has a vote");
 	page = page_with_role();
 	page.roles[0].by.incarnation = 0;
-	refused(&page, "role 0 in the heartbeat: grant");
+	refused(&page, "role entry 0 has a vote");
 	page = page_with_role();
 	page.roles[0].is_candidate = false;
-	refused(&page, "role 0 in the heartbeat: a successor, but the sender is no candidate");
+	refused(&page, "role entry 0 names a next owner, but the sender is not one of");
 	page.roles[0].successor = 0;
-	refused(&page, "role 0 in the heartbeat: placed, but the sender is no candidate");
+	refused(&page, "role entry 0 says that an operator moved the role to the sender");
 	page.roles[0].placed = false;
-	refused(&page, "role 0 in the heartbeat: a penalty, but the sender is no candidate");
+	refused(&page, "role entry 0 has a probe penalty, but the sender is not one of");
 	page.roles[0].penalty = 0;
 	page.roles[0].readiness = READINESS_DISK;
-	refused(&page, "role 0 in the heartbeat: not ready, but the sender is no candidate");
+	refused(&page, "role entry 0 says that the sender is not ready, but it is not one of");
 	page.roles[0].readiness = READY;
 	believed(&page);
 	page.roles[0].holder = 0;
-	refused(&page, "role 0 in the heartbeat: grant to no member");
+	refused(&page, "role entry 0 has a vote that is granted to no member");
 	page.roles[0].granted = 0;
-	refused(&page, "role 0 in the heartbeat: grant to no member");
+	refused(&page, "role entry 0 has a vote that is granted to no member");
 	page.roles[0].by = (struct stamp){0, 0};
 	believed(&page);
 }
@@ -276,16 +276,16 @@ START_TEST(a_role_report_with_a_value_nobody_knows_is_refused)
 	struct heartbeat page = page_with_role();
 
 	page.roles[0].claim = (enum claim_state)CLAIM_STATES;
-	refused(&page, "role 0 in the heartbeat: unknown claim");
+	refused(&page, "role entry 0 has the unknown claim");
 	page = page_with_role();
 	page.roles[0].unfit = (enum unfit)UNFIT_REASONS;
-	refused(&page, "role 0 in the heartbeat: unknown reason");
+	refused(&page, "role entry 0 has the unknown reason");
 	page = page_with_role();
 	page.roles[0].phase = (enum role_phase)ROLE_PHASES;
-	refused(&page, "role 0 in the heartbeat: unknown phase");
+	refused(&page, "role entry 0 has the unknown phase");
 	page = page_with_role();
 	page.roles[0].record.wanted = (enum wanted)2;
-	refused(&page, "role 0 in the heartbeat: unknown wanted");
+	refused(&page, "role entry 0 has the unknown target state");
 }
 END_TEST
 
@@ -387,20 +387,20 @@ START_TEST(a_repeated_entry_is_found_in_the_middle_of_any_list)
 	struct heartbeat page = page_crowded();
 
 	page.echoes[2] = page.echoes[1];
-	refused(&page, "echo 2 in the heartbeat: same member as echo 1");
+	refused(&page, "acknowledgement 2 is for the same member as acknowledgement 1");
 	page = page_crowded();
 	page.requests[2] = page.requests[1];
-	refused(&page, "request 2 in the heartbeat: same id as request 1");
+	refused(&page, "request 2 has the same id as request 1");
 	page = page_crowded();
 	page.answers[2] = page.answers[1];
-	refused(&page, "answer 2 in the heartbeat: same request as answer 1");
+	refused(&page, "answer 2 is for the same request as answer 1");
 	page = page_fenced();
 	page.fenced[2] = page.fenced[1];
-	refused(&page, "fenced 2 in the heartbeat: same member as fenced 1");
+	refused(&page, "fencing report 2 is for the same member as report 1");
 	page = page_with_role();
 	page.roles[page.role_count++] = role_largest(21);
 	page.roles[page.role_count++] = role_largest(21);
-	refused(&page, "role 2 in the heartbeat: same role as role 1");
+	refused(&page, "role entry 2 is for the same role as entry 1");
 }
 END_TEST
 
@@ -415,7 +415,7 @@ START_TEST(brief_reports_may_come_in_any_order_but_each_only_once)
 	page.role_count++;
 	for (size_t i = 0; i < sizeof numbers; i++) {
 		page.roles[sizeof numbers].number = numbers[i];
-		refused(&page, "role 4 in the heartbeat: same role");
+		refused(&page, "role entry 4 is for the same role");
 	}
 }
 END_TEST
@@ -448,7 +448,7 @@ START_TEST(only_a_claim_can_be_gated)
 
 	page.roles[0].successor = 0;
 	page.roles[0].gated = true;
-	refused(&page, "role 0 in the heartbeat: gated, but has no claim");
+	refused(&page, "role entry 0 reports a packet gate, but the sender does not claim");
 	page.roles[0].claim = CLAIM_SEEKING;
 	believed(&page);
 }
@@ -459,7 +459,7 @@ START_TEST(only_a_candidate_has_a_copy)
 	struct heartbeat page = page_with_role();
 
 	page.roles[0] = (struct role_report){.role = 1, .copy = {.state = COPY_EMPTY}};
-	refused(&page, "role 0 in the heartbeat: a copy, but the sender is no candidate");
+	refused(&page, "role entry 0 reports replicated data, but the sender is not one of");
 	page.roles[0].is_candidate = true;
 	believed(&page);
 }
@@ -477,7 +477,7 @@ START_TEST(a_free_vote_has_no_part_of_a_grant)
 
 	for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
 		page.roles[0] = rows[i];
-		refused(&page, "role 0 in the heartbeat: grant to no member");
+		refused(&page, "role entry 0 has a vote that is granted to no member");
 	}
 }
 END_TEST

@@ -59,30 +59,31 @@ START_TEST(a_step_names_the_rule_it_broke)
 	ck_assert_ptr_null(out.broken);
 	owner()->roles[0].stored.counter = owner()->roles[0].record.counter + 1;
 	member_step(owner(), &event, &out);
-	ck_assert_str_eq(out.broken, "the state on disk is not newer than the state in memory");
+	ck_assert_str_eq(out.broken,
+	                 "the state on disk must not be newer than the state in memory");
 }
 END_TEST
 
 START_TEST(resources_without_a_claim_are_named)
 {
 	claim()->state = CLAIM_NONE;
-	expect("nothing is up without a claim");
+	expect("a role must not be up on a node that does not claim it");
 }
 END_TEST
 
 START_TEST(a_release_that_stops_nothing_is_named)
 {
 	claim()->state = CLAIM_RELEASING;
-	expect("a release stops the resources");
+	expect("a node that releases a role must be stopping the role's resources");
 }
 END_TEST
 
 START_TEST(a_claim_without_an_epoch_of_its_own_is_named)
 {
 	claim()->epoch = 0;
-	expect("a claim has an epoch");
+	expect("a node's claim to a role must have an epoch number");
 	claim()->epoch = owner()->roles[0].voter.seen + 1;
-	expect("the local voter has seen the epoch");
+	expect("a node must not claim a role at an epoch that its own voter has not seen");
 }
 END_TEST
 
@@ -90,10 +91,10 @@ START_TEST(an_owner_without_a_lease_is_named)
 {
 	struct instant end = claim()->lease_end;
 	claim()->lease_end = owner()->now;
-	expect("an owner has a lease");
+	expect("the owner of a role must have an unexpired lease");
 	claim()->lease_end = end;
 	claim()->confirmed_at.ns = owner()->now.ns + 1;
-	expect("a lease was confirmed before now");
+	expect("the last confirmation of a lease must not be in the future");
 }
 END_TEST
 
@@ -102,7 +103,7 @@ START_TEST(a_seeker_that_does_not_give_up_is_named)
 	claim()->state = CLAIM_SEEKING;
 	owner()->roles[0].phase = PHASE_DOWN;
 	claim()->policy.deadline = owner()->now;
-	expect("a node that seeks votes withdraws in time");
+	expect("a node that requests votes for a role must give up by its deadline");
 }
 END_TEST
 
@@ -112,37 +113,40 @@ START_TEST(a_command_without_an_owner_is_named)
 	ck_assert_ptr_null(member_check(owner()));
 	claim()->state = CLAIM_RELEASING;
 	owner()->roles[0].phase = PHASE_STOPPING;
-	expect("only an owner carries out commands");
+	expect("only the owner of a role may carry out operator commands for it");
 }
 END_TEST
 
 START_TEST(a_disk_that_knows_the_future_is_named)
 {
 	owner()->roles[0].stored.counter = owner()->roles[0].record.counter + 1;
-	expect("the state on disk is not newer than the state in memory");
+	expect("the state on disk must not be newer than the state in memory");
 	owner()->roles[0].stored = owner()->roles[0].record;
 	owner()->persisted = owner()->write_seq + 1;
-	expect("nothing is stored that was not asked for");
+	expect("the member must not count more writes of its state file as completed than it "
+	       "requested");
 	owner()->persisted = owner()->write_seq;
 	owner()->reserved_on_disk = owner()->reserved_epoch + 1;
-	expect("nothing is stored that was not asked for");
+	expect("the member must not count more writes of its state file as completed than it "
+	       "requested");
 }
 END_TEST
 
 START_TEST(tables_beyond_their_limits_are_named)
 {
 	owner()->request_count = REQUESTS_MAX + 1;
-	expect("the member's tables are within their limits");
+	expect("the member's internal tables must stay within their size limits");
 	owner()->request_count = 0;
 	owner()->voters.count = 0;
-	expect("there is at least one voter");
+	expect("the cluster must have at least one voter");
 }
 END_TEST
 
 START_TEST(an_abstention_that_is_forgotten_is_named)
 {
 	owner()->abstain_until = instant_plus(owner()->now, span_ms(1));
-	expect("the member abstains until its promises are over");
+	expect("the member must abstain from voting until the votes that it may have promised have "
+	       "expired");
 }
 END_TEST
 
@@ -150,19 +154,19 @@ START_TEST(a_member_that_wakes_too_early_or_too_late_is_named)
 {
 	struct instant wake = owner()->wake;
 	owner()->wake = owner()->now;
-	expect("the member sleeps until something is due");
+	expect("the member's next wake-up time must be in the future");
 	owner()->wake = instant_plus(owner()->next_heartbeat, span_ms(1));
-	expect("the member wakes for the next heartbeat");
+	expect("the member must wake up in time to send its next heartbeat");
 	owner()->wake = wake;
 	owner()->next_heartbeat = owner()->now;
-	expect("the member wakes for the next heartbeat");
+	expect("the member must wake up in time to send its next heartbeat");
 }
 END_TEST
 
 START_TEST(a_member_that_leaves_with_a_claim_is_named)
 {
 	owner()->left = owner()->leaving = true;
-	expect("the member leaves without a claim");
+	expect("a member that has shut down must not claim any role");
 }
 END_TEST
 
@@ -173,21 +177,28 @@ START_TEST(memory_that_cannot_be_right_is_named)
 	member_keep(owner(), &kept);
 	ck_assert_ptr_null(kept_check(&kept, now));
 	kept.roles[0].claim = (enum claim_state)CLAIM_STATES;
-	ck_assert_str_eq(kept_check(&kept, now), "the kept states are valid");
+	ck_assert_str_eq(kept_check(&kept, now),
+	                 "the role states saved by the previous worker process must be valid");
 	kept.roles[0].claim = CLAIM_NONE;
-	ck_assert_str_eq(kept_check(&kept, now), "a role that is up has an epoch");
+	ck_assert_str_eq(kept_check(&kept, now), "a role that is up must have an epoch number");
 	member_keep(owner(), &kept);
 	kept.roles[0].top = kept.roles[0].granted - 1;
-	ck_assert_str_eq(kept_check(&kept, now), "no granted epoch exceeds the voter's top epoch");
+	ck_assert_str_eq(
+	    kept_check(&kept, now),
+	    "a voter must not have voted for an epoch above its highest recorded epoch");
 	member_keep(owner(), &kept);
 	kept.roles[0].renewed_at.ns = now.ns + 1;
-	ck_assert_str_eq(kept_check(&kept, now), "a promise was renewed before now");
+	ck_assert_str_eq(kept_check(&kept, now),
+	                 "the last renewal of a promised vote must not be in the future");
 	member_keep(owner(), &kept);
 	kept.roles[0].role = 0;
-	ck_assert_str_eq(kept_check(&kept, now), "every role has a name");
+	ck_assert_str_eq(kept_check(&kept, now),
+	                 "every role saved by the previous worker process must have a name");
 	member_keep(owner(), &kept);
 	kept.role_count = ROLES_MAX + 1;
-	ck_assert_str_eq(kept_check(&kept, now), "the kept tables are within their limits");
+	ck_assert_str_eq(
+	    kept_check(&kept, now),
+	    "the tables saved by the previous worker process must be within their size limits");
 }
 END_TEST
 

@@ -120,9 +120,9 @@ START_TEST(an_entry_too_short_for_its_fields_is_refused)
 	static const uint8_t match[9 + 255] = {[8] = 255, [12] = MATCH_DIGESTS_MAX + 1};
 
 	struct body body = with_entry(page_resources(), RESOURCES, resource, sizeof resource);
-	body_refused(&body, "resource 6 in the heartbeat: cut short");
+	body_refused(&body, "resource report 6 in the received heartbeat is truncated");
 	body = with_entry(page_matches(), MATCHES, match, sizeof match);
-	body_refused(&body, "match 4 in the heartbeat: cut short");
+	body_refused(&body, "[match] report 4 in the received heartbeat is truncated");
 }
 END_TEST
 

@@ -205,9 +205,9 @@ START_TEST(an_impossible_set_or_copy_spoils_the_page)
 	const size_t copy_at = body_counters(&no_state) - COPY_BYTES;
 
 	memset(no_version.bytes + copy_at - SET_BYTES, 0, 4);
-	body_refused(&no_version, "an impossible in-sync set or copy");
+	body_refused(&no_version, "an invalid report on replicated data");
 	no_state.bytes[copy_at] = COPY_UNKNOWN;
-	body_refused(&no_state, "an impossible in-sync set or copy");
+	body_refused(&no_state, "an invalid report on replicated data");
 }
 END_TEST
 
@@ -227,7 +227,7 @@ START_TEST(a_report_that_ends_within_its_set_or_copy_is_cut_short_and_not_imposs
 		body.bytes[length_at] = (uint8_t)(whole.bytes[length_at] - missing);
 		/* The length of the section, which is below 256. */
 		body.bytes[length_at - 9] = (uint8_t)(whole.bytes[length_at - 9] - missing);
-		body_refused(&body, "roles: cut short");
+		body_refused(&body, "section 'roles' is truncated");
 	}
 }
 END_TEST

@@ -310,7 +310,7 @@ START_TEST(a_section_in_the_wrong_part_is_refused)
 		body_insert(&body, is_report ? body_counters(&body) : body.length, section,
 		            sizeof section);
 		if (kind != 3 && kind != 7)
-			body_refused(&body, "in the wrong part");
+			body_refused(&body, "in the wrong place");
 	}
 }
 END_TEST

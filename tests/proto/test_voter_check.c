@@ -33,12 +33,14 @@ START_TEST(an_epoch_that_could_be_given_again_is_named)
 {
 	struct voter voter = good();
 	voter.granted = voter.top + 1;
-	ck_assert_str_eq(voter_check(&voter, now),
-	                 "no granted epoch exceeds the voter's top epoch");
+	ck_assert_str_eq(
+	    voter_check(&voter, now),
+	    "a voter must not have voted for an epoch above its highest recorded epoch");
 	voter = good();
 	voter.seen = voter.top - 1;
-	ck_assert_str_eq(voter_check(&voter, now),
-	                 "the voter's top epoch does not exceed the highest epoch seen");
+	ck_assert_str_eq(
+	    voter_check(&voter, now),
+	    "a voter's highest recorded epoch must not exceed the highest epoch that it has seen");
 }
 END_TEST
 
@@ -46,10 +48,12 @@ START_TEST(a_promise_to_nothing_is_named)
 {
 	struct voter voter = good();
 	voter.granted = 0;
-	ck_assert_str_eq(voter_check(&voter, now), "a promise names its epoch and page");
+	ck_assert_str_eq(voter_check(&voter, now),
+	                 "a promised vote must name its epoch and the heartbeat that requested it");
 	voter = good();
 	voter.by.incarnation = 0;
-	ck_assert_str_eq(voter_check(&voter, now), "a promise names its epoch and page");
+	ck_assert_str_eq(voter_check(&voter, now),
+	                 "a promised vote must name its epoch and the heartbeat that requested it");
 	voter.holder = 0; /* it was freed */
 	ck_assert_ptr_null(voter_check(&voter, now));
 }
@@ -59,10 +63,12 @@ START_TEST(a_promise_that_cannot_be_dated_is_named)
 {
 	struct voter voter = good();
 	voter.until.ns = voter.renewed_at.ns - 1;
-	ck_assert_str_eq(voter_check(&voter, now), "a promise ends after it was renewed");
+	ck_assert_str_eq(voter_check(&voter, now),
+	                 "a promised vote must not expire before its last renewal");
 	voter = good();
 	voter.renewed_at.ns = now.ns + 1;
-	ck_assert_str_eq(voter_check(&voter, now), "a promise was renewed before now");
+	ck_assert_str_eq(voter_check(&voter, now),
+	                 "the last renewal of a promised vote must not be in the future");
 }
 END_TEST
 

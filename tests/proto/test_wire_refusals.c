@@ -47,7 +47,7 @@ START_TEST(each_section_cut_short_inside_itself_is_refused)
 		size_t at = body_section(&body, kind);
 		body_remove(&body, body_section_end(&body, at) - 1, 1);
 		body.bytes[at + 2]--;
-		body_refused(&body, "cut short");
+		body_refused(&body, "truncated");
 	}
 }
 END_TEST
@@ -64,7 +64,7 @@ START_TEST(a_role_whose_own_length_is_too_short_for_its_bits_is_refused)
 	body.bytes[at + 2]--;
 	body.bytes[at + 3 + 8]--;
 	body_remove(&body, body_counters(&body) - 1, 1);
-	body_refused(&body, "roles: cut short");
+	body_refused(&body, "section 'roles' is truncated");
 }
 END_TEST
 
@@ -98,7 +98,7 @@ START_TEST(a_second_section_of_a_known_kind_is_refused)
 		size_t length = body_section_end(&body, at) - at;
 		memcpy(copy, body.bytes + at, length);
 		body_insert(&body, at, copy, length);
-		body_refused(&body, "a second time");
+		body_refused(&body, "occurs twice");
 	}
 }
 END_TEST
@@ -122,10 +122,10 @@ START_TEST(counts_above_their_limits_are_refused)
 	struct body body = body_of(&page);
 
 	body.bytes[WIRE_HEAD_BYTES] = MEMBERS_MAX + 1;
-	body_refused(&body, "echoes: the heartbeat has 17 entries");
+	body_refused(&body, "it has 17 acknowledgements");
 	body = body_of(&page);
 	body.bytes[WIRE_HEAD_BYTES + 17] = PATHS_MAX + 1;
-	body_refused(&body, "echoes: the heartbeat has 5 paths");
+	body_refused(&body, "an acknowledgement lists 5 networks");
 	body = body_of(&page);
 	body.bytes[body_section(&body, 4) + 3] = REQUESTS_MAX + 1;
 	body_refused(&body, "requests: the heartbeat has 5 requests and 4");
@@ -135,7 +135,7 @@ START_TEST(counts_above_their_limits_are_refused)
 	page = page_fenced();
 	body = body_of(&page);
 	body.bytes[body_section(&body, 6) + 3] = MEMBERS_MAX + 1;
-	body_refused(&body, "fenced: the heartbeat section has 17 entries");
+	body_refused(&body, "fenced: the received heartbeat lists 17 fenced nodes");
 }
 END_TEST
 
@@ -147,19 +147,19 @@ START_TEST(a_section_of_the_fenced_that_makes_no_sense_is_refused)
 
 	body.bytes[at + 2]--;
 	body_remove(&body, body_counters(&body) - 1, 1);
-	body_refused(&body, "fenced: cut short");
+	body_refused(&body, "section 'fenced' is truncated");
 	body = whole;
 	memset(body.bytes + first, 0, 8);
-	body_refused(&body, "fenced 0 in the heartbeat: no member");
+	body_refused(&body, "fencing report 0 names no member");
 	body = whole;
 	memcpy(body.bytes + first, "\0\0\0\0\0\0\0\2", 8);
-	body_refused(&body, "fenced 0 in the heartbeat: no member or the sender");
+	body_refused(&body, "fencing report 0 names no member, or the sender");
 	body = whole;
 	memset(body.bytes + first + 8, 0, 4);
-	body_refused(&body, "fenced 0 in the heartbeat: impossible incarnation 0");
+	body_refused(&body, "fencing report 0 has the impossible incarnation number 0");
 	body = whole;
 	memcpy(body.bytes + first + WIRE_FENCED_BYTES, body.bytes + first, 8);
-	body_refused(&body, "fenced 1 in the heartbeat: same member as fenced 0");
+	body_refused(&body, "fencing report 1 is for the same member as report 0");
 }
 END_TEST
 
@@ -173,7 +173,7 @@ START_TEST(more_roles_than_a_page_may_have_are_refused)
 
 	body_decoded(&body);
 	body_grow_section(&body, body_section(&body, 5), one_more, sizeof one_more);
-	body_refused(&body, "roles: more than 64");
+	body_refused(&body, "roles: the received heartbeat has more than the allowed 64");
 }
 END_TEST
 
@@ -182,7 +182,7 @@ START_TEST(what_heartbeat_check_refuses_is_refused_with_its_words)
 	struct heartbeat page = page_plain();
 	struct body body = body_of(&page);
 	memset(body.bytes + body_section(&body, 1) + 3, 0, 4);
-	body_refused(&body, "heartbeat of 0 ns");
+	body_refused(&body, "its interval of 0 ns");
 }
 END_TEST
 
@@ -192,10 +192,10 @@ START_TEST(another_magic_or_major_version_is_refused)
 	struct body body = body_of(&page);
 
 	body.bytes[0] ^= 1;
-	body_refused(&body, "head: not a page");
+	body_refused(&body, "its header is not that of the failoverd protocol");
 	body = body_of(&page);
 	body.bytes[4] = WIRE_MAJOR + 1;
-	body_refused(&body, "head: the heartbeat has major version 3");
+	body_refused(&body, "heartbeat has major protocol version 3");
 }
 END_TEST
 
@@ -214,7 +214,7 @@ START_TEST(a_head_that_is_cut_short_is_named_as_such)
 	struct heartbeat page = page_plain();
 	struct body body = body_of(&page);
 	body_remove(&body, WIRE_HEAD_BYTES, body_counters(&body) - WIRE_HEAD_BYTES);
-	body_refused(&body, "head: cut short");
+	body_refused(&body, "its header is truncated");
 }
 END_TEST
 
@@ -226,15 +226,15 @@ START_TEST(a_faulty_last_section_is_refused_with_its_reason)
 		uint8_t bytes[24];
 		const char *because;
 	} rows[] = {
-	    {2, {200, 0, 3}, "section of kind 200: cut short"},
+	    {2, {200, 0, 3}, "section of kind 200 is truncated"},
 	    {9, {8, 0, 9, [11] = IDENTITIES_MAX + 1}, "for one role, at most"},
-	    {7, {13, 0, 7}, "brief: cut short"},
-	    {17, {14, 0, 17}, "dropouts: the heartbeat's dropout report names no member"},
+	    {7, {13, 0, 7}, "section 'brief' is truncated"},
+	    {17, {14, 0, 17}, "a member dropped out, but names no member"},
 	    {14, {15, 0, 14, [VOTERS_AT] = 0}, "generation: the heartbeat lists 0 voters"},
 	    {14,
 	     {15, 0, 14, [VOTERS_AT] = MEMBERS_MAX + 1},
 	     "generation: the heartbeat lists 17 voters"},
-	    {14, {15, 0, 14, [VOTERS_AT] = MEMBERS_MAX}, "generation: cut short"},
+	    {14, {15, 0, 14, [VOTERS_AT] = MEMBERS_MAX}, "section 'generation' is truncated"},
 	};
 	const struct heartbeat page = page_plain();
 

@@ -382,7 +382,7 @@ START_TEST(a_member_in_a_state_that_breaks_a_rule_is_reported)
 	world->hosts[owner].member->roles[0].phase = PHASE_DOWN;
 	world->hosts[owner].member->roles[0].claim.state = CLAIM_NONE;
 	ck_assert(!world_run(world, world->now + INT64_C(1000) * 1000000));
-	expect(world, "only an owner carries out commands");
+	expect(world, "only the owner of a role may carry out operator commands for it");
 }
 END_TEST
 

@@ -113,4 +113,4 @@ def test_a_clock_that_runs_fast_and_right_again_is_told(cluster):
     with cluster("clock-fast-and-right") as vm:
         vm.until("says", "slewed")
         vm.until("prints", "% fast, more than the", LONG)
-        vm.until("prints", "runs at its own rate again", LONG)
+        vm.until("prints", "runs at its normal rate again", LONG)

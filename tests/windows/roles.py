@@ -153,7 +153,8 @@ def replicated_data_is_seeded_beside_what_runs_everywhere(program, actor):
         wait_until(lambda: "resource proxy: up" in read_log(), LOG)
         wait_until(
             lambda: (
-                "not seeded: it is empty" in run(program, "status", "app", expected=None)
+                "not seeded: this copy of the data is empty"
+                in run(program, "status", "app", expected=None)
                 and may_vote(program)
             ),
             LOG,

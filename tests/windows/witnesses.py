@@ -186,7 +186,9 @@ def a_false_server_gets_no_password(node):
 
 def an_answer_has_limits(node):
     with pretended_etcd(Talker) as (_, etcd):
-        node.is_refused("the witness store's answer has more than 65536 bytes", **etcd)
+        node.is_refused(
+            "the witness store's answer is too large: it has more than 65536 bytes", **etcd
+        )
     # Each of several servers gets only a part of the time for which the command waits.
     with pretended_etcd(Dripper) as (_, one), pretended_etcd(Dripper) as (_, two):
         node.is_refused(

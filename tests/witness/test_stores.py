@@ -215,7 +215,7 @@ def test_a_wrong_secret_is_told(node, password_file):
         node.write({"type": "s3", "url": url, **login_of("s3", password_file)})
         done = node.init()
     assert done.returncode == 1
-    assert f"{url}: status 403: SignatureDoesNotMatch" in done.stderr
+    assert f"{url}: HTTP status 403: SignatureDoesNotMatch" in done.stderr
 
 
 @NO_ETCD

@@ -204,7 +204,8 @@ static struct waiter *find_waiter(struct outages *outages, const struct MHD_Conn
 static enum MHD_Result refuse(struct MHD_Connection *connection)
 {
 	struct MHD_Response *response = make_response(
-	    "too many requests are waiting for /outages\n", "text/plain; charset=utf-8");
+	    "too many requests are waiting for the outage list (/outages); try again later\n",
+	    "text/plain; charset=utf-8");
 
 	if (response == NULL)
 		return MHD_NO;

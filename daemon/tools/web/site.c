@@ -220,13 +220,13 @@ unsigned verdicts_role(const cJSON *status, const char *name, struct instant now
 		return OK;
 	}
 	if (json_is(role, "owner_unknown"))
-		buffer_add(text, "owner unknown: no quorum here\n");
+		buffer_add(text, "the role's owner is unknown: this host has no quorum\n");
 	else if (owner[0] == '\0')
 		buffer_add(text, "no owner\n");
 	else if (missing != NULL)
-		buffer_add(text, "%s is not up on %s\n", missing, owner);
+		buffer_add(text, "resource %s is not up on node %s\n", missing, owner);
 	else if (is_here && strcmp(phase, "up") == 0)
-		buffer_add(text, "the lease of this host has expired\n");
+		buffer_add(text, "this host's lease on the role has expired\n");
 	else
 		buffer_add(text, "%s on %s\n", phase, owner);
 	return UNAVAILABLE;

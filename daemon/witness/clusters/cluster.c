@@ -390,7 +390,7 @@ struct cluster_sources cluster_sources(const struct cluster *cluster)
 	    .member = &cluster->incarnation->member,
 	    .admission = &cluster->incarnation->admission,
 	    .fault_news = &cluster->incarnation->fault_news,
-	    .trouble = cluster->is_broken ? "this member restarts after an internal error"
+	    .trouble = cluster->is_broken ? "this witness is restarting after an internal error"
 	                                  : store_trouble(cluster->store),
 	    .why_path_down = why_path_down(cluster),
 	};
@@ -398,7 +398,7 @@ struct cluster_sources cluster_sources(const struct cluster *cluster)
 
 static_assert(offsetof(struct setup, roles) + sizeof(struct setup_role[ROLES_MAX]) ==
                   sizeof(struct setup),
-              "what precedes the roles is all the rest");
+              "the roles must be the last field of struct setup");
 
 static struct incarnation *make_incarnation(const struct cluster_context *context,
                                             const struct config *config)
@@ -600,7 +600,7 @@ enum code cluster_open(struct cluster **cluster, struct cluster_context *context
 		free(made);
 		context->is_awaited = true;
 		return error_set(error, CODE_TIMEOUT,
-		                 "the cluster's earlier state is still being written");
+		                 "the cluster's earlier state file is still being written");
 	}
 	made->context = context;
 	memcpy(made->name, config->cluster, sizeof made->name);
@@ -658,13 +658,14 @@ static enum code may_change(const struct cluster *cluster, const struct config *
 	if (was->id != after->members[after->self].id)
 		return error_set(
 		    error, CODE_UNSUPPORTED,
-		    "this host is witness %s there, and a new name would be a different voter: "
-		    "keep the name, or remove the file and %s/%s first",
+		    "this host is witness %s in that cluster, and a new name would be a different "
+		    "voter: keep the name, or remove the file and %s/%s first",
 		    was->name, cluster->context->state_dir, cluster->name);
-	return trouble == NULL
-	           ? CODE_OK
-	           : error_set(error, CODE_SYSTEM,
-	                       "the change waits until the state can be written: %s", trouble);
+	return trouble == NULL ? CODE_OK
+	                       : error_set(error, CODE_SYSTEM,
+	                                   "the configuration change is postponed until the state "
+	                                   "file can be written: %s",
+	                                   trouble);
 }
 
 enum code cluster_change(struct cluster *cluster, const struct config *config, struct error *error)

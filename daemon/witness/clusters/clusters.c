@@ -57,8 +57,8 @@ static enum code reading_take(struct reading *reading, const char *path,
 		return first_error(&reading->findings, error);
 	if (setup->members[setup->self].is_node)
 		return error_set(error, CODE_INVALID,
-		                 "this host is node %s there; expected a section [witness NAME] "
-		                 "with its key",
+		                 "the file lists this host as node %s, not as a witness; expected "
+		                 "a section [witness NAME] with its key",
 		                 setup->members[setup->self].name);
 	return CODE_OK;
 }
@@ -101,13 +101,14 @@ static void refuse(struct clusters *witness, struct file *file, const struct err
 	 * changes. */
 	if (strcmp(refusal, file->refusal) != 0)
 		log_write(witness->log, LEVEL_ERROR, "%s: refused: %s%s", file->name, error->text,
-		          file->cluster != NULL ? "; its previous content stays in use" : "");
+		          file->cluster != NULL ? "; the file's previous content stays in use"
+		                                : "");
 	memcpy(file->refusal, refusal, sizeof refusal);
 }
 
 static void end_cluster(struct clusters *witness, struct cluster *cluster)
 {
-	log_write(witness->log, LEVEL_INFO, "%s: no longer a witness of this cluster",
+	log_write(witness->log, LEVEL_INFO, "%s: this host is no longer a witness of this cluster",
 	          cluster_name(cluster));
 	table_remove(&witness->table, table_id(&witness->table, cluster_name(cluster)));
 	cluster_leave(cluster);
@@ -124,7 +125,8 @@ static enum code check_name(const struct file *file, const char *cluster, struct
 	(void)snprintf(expected, sizeof expected, "%s" CONFIG_DIR_ENDING, cluster);
 	if (strcmp(file->name, expected) == 0)
 		return CODE_OK;
-	return error_set(error, CODE_DENIED, "only the file %s may define cluster %s", expected,
+	return error_set(error, CODE_DENIED,
+	                 "wrong file name: only the file %s may define cluster %s", expected,
 	                 cluster);
 }
 
@@ -136,10 +138,10 @@ static enum code begin_cluster(struct clusters *witness, struct file *file, stru
 	enum code code;
 
 	if (table_find(&witness->table, id) != NULL)
-		return error_set(
-		    error, CODE_EXISTS,
-		    "the name %s has the same hash as that of another cluster here: rename it",
-		    config->cluster);
+		return error_set(error, CODE_EXISTS,
+		                 "the cluster name %s has the same hash as that of another cluster "
+		                 "on this witness: rename the cluster",
+		                 config->cluster);
 	code = cluster_open(&made, &witness->context, config, error);
 	if (code != CODE_OK)
 		return code;
@@ -197,7 +199,8 @@ static void all_read(void *context)
 	if (witness->is_ready)
 		return;
 	witness->is_ready = true;
-	log_write(witness->log, LEVEL_INFO, "failoverd %s: witness of %zu clusters, from %s",
+	log_write(witness->log, LEVEL_INFO,
+	          "failoverd %s: witness of %zu clusters, configured in directory %s",
 	          failoverd_version, witness->table.count, witness->settings.directory);
 	if (witness->settings.guard != NULL)
 		guard_channel_ready(witness->settings.guard);
@@ -251,7 +254,9 @@ static void guard_is_gone(void *context)
 {
 	struct clusters *witness = context;
 
-	log_write(witness->log, LEVEL_ERROR, "the guard of this process has died: exiting");
+	log_write(witness->log, LEVEL_ERROR,
+	          "the guard of this process has died: this witness exits, so that a service "
+	          "manager can start it again");
 	uv_stop(&witness->loop);
 }
 

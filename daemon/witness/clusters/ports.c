@@ -40,7 +40,8 @@ enum code ports_open(struct ports **ports, uv_loop_t *loop, const struct ports_h
 	struct ports *made = malloc(sizeof *made);
 
 	if (made == NULL)
-		return error_set(error, CODE_SYSTEM, "sockets: out of memory");
+		return error_set(error, CODE_SYSTEM,
+		                 "cannot set up the UDP sockets: out of memory");
 	made->loop = loop;
 	made->hooks = *hooks;
 	made->first = NULL;
@@ -74,7 +75,7 @@ static enum code make_port(struct ports *ports, const struct port *like, uint8_t
 	};
 
 	if (made == NULL)
-		return error_set(error, CODE_SYSTEM, "sockets: out of memory");
+		return error_set(error, CODE_SYSTEM, "cannot open a UDP socket: out of memory");
 	*made = *like;
 	const enum code code = udp_socket_open(&made->socket, &settings, error);
 

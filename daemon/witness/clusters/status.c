@@ -99,7 +99,7 @@ static bool find_unfit(const struct cluster_sources *from, struct instant now,
 		for (uint8_t i = 0; view.owner != NO_MEMBER && i < view.candidate_count; i++) {
 			if (view.candidates[i].unfit != UNFIT_RESOURCE)
 				continue;
-			(void)snprintf(reason, VIEW_REASON_BYTES, "%s cannot run on %s",
+			(void)snprintf(reason, VIEW_REASON_BYTES, "role %s cannot run on node %s",
 			               from->setup->roles[r].name,
 			               from->setup->members[view.candidates[i].member].name);
 			return true;
@@ -170,9 +170,11 @@ static enum health view_judge(const struct cluster *cluster, struct instant now,
 	member_view(from.member, now, &self);
 	if (!self.relearning && !self.abstaining)
 		return judge_reports(&from, now, reason);
-	(void)snprintf(reason, VIEW_REASON_BYTES, "this witness does not vote yet: it %s",
-	               self.relearning ? "has to recover its state from the others first"
-	                               : "may have made promises before it started");
+	(void)snprintf(
+	    reason, VIEW_REASON_BYTES, "this witness does not vote yet: it %s",
+	    self.relearning
+		? "has to recover its state from the other members first"
+		: "waits until any votes that it promised before it started have expired");
 	return CLUSTER_RISK;
 }
 

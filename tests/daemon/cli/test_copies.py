@@ -375,7 +375,8 @@ def test_a_backup_becomes_the_data_of_the_role(pair):
     pair.shows(
         w1,
         "web has no current copy of its replicated data: "
-        "alpha is stale: it has other data; beta is stale.*: it is empty",
+        "alpha is stale: this copy holds a different data set; "
+        "beta is stale.*: this copy of the data is empty",
         "status",
     )
     assert "ALL DATA IS LOST" in pair.must(
@@ -523,8 +524,8 @@ def test_a_roll_waits_for_the_copy_of_each_node(pair):
     [
         ("w1", "beta", "writes wait for the disk of w1"),
         ("alpha", "beta", "writes wait for the disk of alpha"),
-        ("w1", "alpha", "needs a voter that cannot write its state"),
-        ("beta", "alpha", "beta: it cannot write its state"),
+        ("w1", "alpha", "needs the vote of a member that cannot write its state"),
+        ("beta", "alpha", "beta: the node cannot write its state"),
     ],
 )
 def test_forecasts_count_the_disks_that_must_store_the_set(cluster, failing, lost, says):

@@ -262,7 +262,7 @@ def test_what_would_happen_if_members_failed(cluster):
     assert result.returncode == UNHEALTHY, result
     assert result.stdout == (
         "no quorum: 1 voter reachable, 2 needed\n"
-        "web: down: beta: it cannot get a majority of the remaining voters\n"
+        "web: down: beta: the node cannot get a majority of the remaining voters\n"
     )
     result = cluster.w1.ask("what-if", "alhpa")
     assert result.returncode == REFUSED and "unknown member alhpa" in result.stderr

@@ -500,7 +500,10 @@ def test_root_takes_no_commands_from_the_copy_of_the_configuration(alpha, left):
     config = alpha.cluster.config
     config.write_text(config.read_text().replace("[role web]", "[role other]"))
     start(alpha)
-    until(lambda: "another user can write running.ini" in alpha.log, "root refuses")
+    until(
+        lambda: "another user can write the saved configuration running.ini" in alpha.log,
+        "root refuses",
+    )
     until(lambda: not runs(left["service"][0]), "the service is killed all the same")
 
 

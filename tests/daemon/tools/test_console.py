@@ -243,7 +243,7 @@ def test_another_user_neither_learns_the_token_nor_blocks_the_console(alpha, des
 @needs_root
 def test_root_gets_no_browser(alpha, desktop):
     with Console(alpha, "--open", wrapper=desktop[0]) as console:
-        assert "as root; open the console's link in a browser yourself" in console.log
+        assert "browser as root; open the console's link in a browser yourself" in console.log
 
 
 @needs_root

@@ -63,7 +63,7 @@ def is_down_everywhere(cluster, webs, resource):
         f"no: this node owns the role, but {resource} is not up here\n",
     )
     all_measure(webs, 'failoverd_role_up{role="web"}', "0")
-    assert webs["alpha"].get("/role/web") == (503, f"{resource} is not up on alpha\n")
+    assert webs["alpha"].get("/role/web") == (503, f"resource {resource} is not up on node alpha\n")
 
 
 @pytest.mark.ci

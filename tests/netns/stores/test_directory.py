@@ -35,7 +35,7 @@ def test_processes_that_cannot_be_killed_move_nothing_and_are_limited(make, tmp_
         share.store.hang()
         cluster.wait_for(
             lambda: (
-                "4 processes hang there"
+                "4 helper processes hang on this witness store"
                 in str(cluster.status("alpha").member("share")["witness"]["why"])
             ),
             "alpha says it",
