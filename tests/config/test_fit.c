@@ -45,9 +45,9 @@ START_TEST(timeout_that_does_not_fit_is_refused_with_what_to_change)
 	    {200, 2000, 500, 3, "a watchdog timeout of 3s resets a host too late"},
 	    {200, 2000, 500, 3, "at most 2s (lease"},
 	    {100, 2000, 250, 2,
-	     "a watchdog with a timeout of 2s fires late; at least 280ms is needed"},
+	     "a watchdog with a timeout of 2s that fires late; at least 280ms is needed"},
 	    {100, 2000, 200, 0,
-	     "a watchdog with a timeout of 1s fires late; at least 240ms is needed"},
+	     "a watchdog with a timeout of 1s that fires late; at least 240ms is needed"},
 	};
 	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
 		struct timing timing =

@@ -126,7 +126,7 @@ def test_a_store_that_a_forced_copy_of_the_cluster_uses_is_a_problem(make, tmp_p
 
     clone.must("alpha", *force, "--others-are-off")
 
-    wait_reported(cluster, "beta", "problems", "another machine writes to share")
+    wait_reported(cluster, "beta", "problems", "another machine writes to witness share")
 
 
 def test_a_restored_node_without_a_vote_does_not_make_a_force_safe(make, tmp_path):

@@ -57,7 +57,7 @@ function nodeState(node, role) {
 	if (!node.ready)
 		return noted(node.reason === "paused" ? "info" : "warn",
 			[node.reason || "not ready", node.detail].filter(Boolean).join(": "));
-	return node.no_takeover ? noted("warn", `ready for a move only: ${node.detail}`) :
+	return node.no_takeover ? noted("warn", `ready for a planned move only: ${node.detail}`) :
 		noted("good", "ready");
 }
 
