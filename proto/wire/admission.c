@@ -467,7 +467,7 @@ const char *refusal_advice(enum refusal refusal)
 			       "hosts may use the same key, or traffic is being replayed",
 	    [REFUSAL_TOO_MANY] = "the sender exceeds the rate limit for datagrams",
 	    [REFUSAL_BAD_SIGNATURE] = "the datagram is sealed, but not signed by the sender: the "
-				      "key of this member may be stolen",
+				      "receiving member's key may be stolen",
 	    [REFUSAL_MALFORMED] = "the datagram is authentic, but its content is not valid",
 	    [REFUSAL_CLUSTER_ID] = "the sender belongs to another cluster of the same name",
 	};
