@@ -276,6 +276,6 @@ const struct rule fence_rules[] = {
      .sentence = "{a} is never used: no role that node {x} may own has fence = before-takeover"},
     {RULE_WARNING | RULE_COUNTS, proof_is_missing, .a = IN_ROLE, .keys = {{SECTION_ROLE, "fence"}},
      .sentence = "{a} has fence = on-proof, but no fence agent may be asked for the power status "
-                 "of node {x}; see the key early_status in failoverd-fence(5)"},
+                 "of {x}; see the key early_status in failoverd-fence(5)"},
     {.sentence = NULL},
 };

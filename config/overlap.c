@@ -60,7 +60,7 @@ bool overlap_find(const struct config *config, const struct config_resource *res
 	if (needed_ms <= RELEASE_MAX_MS)
 		span_text(span_ms(needed_ms), release);
 	(void)snprintf(text, OVERLAP_TEXT_BYTES,
-	               "role %s may run twice in a partition, as only a stop command ends resource "
+	               "%s may run twice in a partition, as only a stop command ends resource "
 	               "%s: set fence, watchdog = required, %s%s, accept_overlap or kill_suffices",
 	               role, resource->name,
 	               release[0] != '\0' ? "release = " : "stop_timeout and release", release);

@@ -113,7 +113,7 @@ void guess_sentence(const struct guess *guess, char out[GUESS_SENTENCE_BYTES])
 	else if (*guess->list != '\0')
 		snprintf(out, GUESS_SENTENCE_BYTES, "expected one of %s", guess->list);
 	else
-		snprintf(out, GUESS_SENTENCE_BYTES, "the file defines none");
+		snprintf(out, GUESS_SENTENCE_BYTES, "none is defined");
 }
 
 enum code guess_refuse_section(const struct guess *guess, const char *what, struct error *error)

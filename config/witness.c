@@ -270,7 +270,7 @@ const struct rule witness_rules[] = {
     {RULE_ERROR, witness_has_foreign_key, .a = IN_WITNESS, .keys = {{SECTION_WITNESS, "type"}},
      .sentence = "{a} has type = {y}, and such a witness has no {x}; remove that key"},
     {RULE_ERROR, witness_has_half_a_pair, .a = IN_WITNESS, .keys = {{SECTION_WITNESS, "type"}},
-     .sentence = "{a} has {x}, which needs {y} as well; set both keys or neither"},
+     .sentence = "{a} has {x}, which needs {y} as well"},
     {RULE_ERROR, login_lacks_server, .a = IN_WITNESS,
      .keys = {{SECTION_WITNESS, "login"}, {SECTION_WITNESS, "path"}, {SECTION_WITNESS, "type"}},
      .sentence = "{a} has a login, which needs a path such as \\\\server\\share; for a share that "

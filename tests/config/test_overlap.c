@@ -16,7 +16,7 @@ static const struct example {
 	const char *text; /* a part of the sentence; NULL: there is no overlap */
 } examples[] = {
     {RESOURCE_SCRIPT, 2, 500, 30000, 0,
-     "role web may run twice in a partition, as only a stop command ends resource app: set fence, "
+     "web may run twice in a partition, as only a stop command ends resource app: set fence, "
      "watchdog = required, release = 40s, accept_overlap or kill_suffices"},
     {RESOURCE_SCRIPT, 2, 40000, 30000, 0, NULL},
     {RESOURCE_SCRIPT, 1, 500, 30000, 0, NULL},

@@ -76,7 +76,7 @@ static void report_dependency(void *context, const struct dependency *dependency
 				   "the role's units there: ",
 	    [DEPENDENCY_MOUNT] =
 		"which could stay mounted on the old node after a move: make it a resource of the "
-	        "role, with everywhere = yes if all nodes may have it",
+		"role, with everywhere = yes if all nodes may have it",
 	    [DEPENDENCY_BOUND] = "which may be on another node: either role can stop or fail the "
 				 "other",
 	    [DEPENDENCY_LEFT] =
@@ -247,8 +247,7 @@ static void check_starter(void *context, const struct service *found)
 		check_warning(row->check, what, "%s runs although %s: %s", service->name,
 		              why_not(row->check), remedy);
 	} else {
-		check_ok(row->check, what, "only the daemon starts %s, as it should be",
-		         service->name);
+		check_ok(row->check, what, "only the daemon starts %s", service->name);
 	}
 }
 
