@@ -185,7 +185,7 @@ static void report_absence(struct gatekeeper *keeper, const struct error *error)
 	log_write(
 	    keeper->settings.log, LEVEL_WARNING,
 	    "packet gate: none: %s. Without this kernel filter, addresses whose lease has expired "
-	    "are silenced only when the daemon's worker or guard process removes them%s",
+	    "are silenced when the daemon's worker or guard process removes them%s",
 	    keeper->why,
 	    fallback_exists() ? ""
 	    : expire          ? ", or when their lifetime in the kernel expires"

@@ -184,7 +184,7 @@ static void log_late(const struct watchdog_feeder *feeder, struct span late)
 	if (late.ns > 0)
 		log_message(feeder, LEVEL_ERROR,
 		            "watchdog: fed %s late: the daemon was delayed, so a watchdog reset of "
-		            "this host would come too late by as much",
+		            "this host would come that much too late",
 		            span_string_rounded(late).text);
 }
 

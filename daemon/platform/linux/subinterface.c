@@ -437,7 +437,7 @@ static const struct {
 	int reason;
 	const char *text;
 } advice[] = {
-    {EOPNOTSUPP, "the kernel has no module for this kind of interface (VLAN or macvlan)"},
+    {EOPNOTSUPP, "the kernel has no module for this kind of interface"},
     {EBUSY, "the parent interface is a port of a bridge or bond, or has macvlans of another mode"},
     {EPERM, "the daemon needs CAP_NET_ADMIN"},
     {EROFS,

@@ -134,10 +134,10 @@ static enum code wait_until_usable(struct network *network, const struct network
 			return CODE_OK;
 		case IpDadStateDuplicate:
 			(void)network_remove(network, address, NULL);
-			return error_set(error, CODE_EXISTS,
-			                 "address conflict: another host on the network of "
-			                 "interface %s already uses %s",
-			                 address->interface, text);
+			return error_set(
+			    error, CODE_EXISTS,
+			    "another host already uses %s on the network of interface %s", text,
+			    address->interface);
 		case IpDadStateInvalid:
 			return error_set(error, CODE_NOT_FOUND,
 			                 "interface %s lost address %s as soon as it was added",
@@ -150,7 +150,7 @@ static enum code wait_until_usable(struct network *network, const struct network
 			return failure(address, "check for", search.failed, error);
 		if (is_late)
 			return error_set(error, CODE_TIMEOUT,
-			                 "address %s stays tentative (unusable) on interface %s: "
+			                 "address %s stays tentative on interface %s: "
 			                 "it needs a link, and Windows Server 2016 or later",
 			                 text, address->interface);
 		Sleep(PAUSE_MS);

@@ -192,7 +192,7 @@ static bool has_vlans(struct network *network, const char *test)
 		return true;
 	ck_assert_str_eq(error.text,
 	                 "cannot create a vlan interface on top of left0: the kernel has no "
-	                 "module for this kind of interface (VLAN or macvlan)");
+	                 "module for this kind of interface");
 	printf("%s: skipped: this kernel has no VLANs\n", test);
 	network_close(network);
 	return false;
