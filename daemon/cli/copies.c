@@ -128,7 +128,7 @@ void copies_warn_of_last(const struct options *options, const char *node)
 		if (copy_is_in_sync(copy_on(role, node)) &&
 		    json_double(json_get(role, "replication"), "in_sync") == 1)
 			(void)printf("%s has the only current copy of the data of role %s, which "
-			             "cannot run without this node\n",
+			             "cannot run without that copy\n",
 			             node, json_string(role, "name", "?"));
 	}
 	cJSON_Delete(status);

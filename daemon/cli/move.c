@@ -444,7 +444,7 @@ enum exit_code move_back(const struct options *options, const char *role, const 
 	if (result == EXIT_DONE && procedure_judge(&procedure) != PROCEDURE_HARMLESS) {
 		command_complain(
 		    options, "move",
-		    "role %s is not moved back to %s, since that move would fail or stop a role:",
+		    "role %s is not moved back to %s, since that move might fail or stop a role:",
 		    role, node);
 		(void)procedure_print(&procedure, stderr);
 		result = EXIT_REFUSED;

@@ -58,8 +58,8 @@ static enum exit_code check_settings(const struct options *options, const cJSON 
 
 	if (json_equals(answer, "verdict", "failed")) {
 		(void)copies_print_answer(options, answer, name_of(role), node);
-		result = command_fail(options, "nothing was restarted, because that copy of the "
-		                               "data failed to reload its settings");
+		result = command_fail(options, "nothing was restarted, because the replicated "
+		                               "service failed to reload its settings");
 	}
 	cJSON_Delete(answer);
 	return result;

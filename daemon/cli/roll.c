@@ -535,7 +535,7 @@ static bool wait_until_ready(const struct options *options, const char *member)
 		if (lack[0] == '\0')
 			return true;
 	} while (wait_again(end, ASK_AGAIN_MS));
-	(void)fprintf(stderr, "failoverd: roll: %s fails its host check: %s\n", member, lack);
+	(void)fprintf(stderr, "failoverd: roll: %s did not pass its check: %s\n", member, lack);
 	return false;
 }
 

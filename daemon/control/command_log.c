@@ -97,7 +97,7 @@ static void write_omitted(struct command_log *commands)
 	if (commands->omitted == 0)
 		return;
 	(void)snprintf(entry.text, sizeof entry.text,
-	               "%lld more refused commands were left out of the journal",
+	               "refused commands that were left out of the journal: %lld",
 	               (long long)commands->omitted);
 	commands->omitted = 0;
 	journal_write(commands->journal, &entry);

@@ -386,7 +386,8 @@ static bool refuse_unreachable(const struct dry_run *run, const struct answer_ab
 	if (about->kind == REQUEST_RESUME || about->kind == REQUEST_CLEAR) {
 		if (is_reached(run, about->target))
 			return false;
-		call_refuse(run->call, "node %s is unreachable, so it would not answer the command",
+		call_refuse(run->call,
+		            "member %s is unreachable, so it would not answer the command",
 		            node_name(run, about->target));
 		return true;
 	}

@@ -23,7 +23,7 @@ static const char *const accepted[REQUEST_KINDS] = {
     [REQUEST_CLEAR] = "the failures of {role} on {target} are cleared: it can be retried there",
     [REQUEST_RESTART] = "{name} was restarted on {target}, and is up",
     [REQUEST_RELOAD] = "{name} was reloaded on {target}",
-    [REQUEST_SEED] = "the data on {target} is now the first copy of {role}, from which the other "
+    [REQUEST_SEED] = "the data on {target} is now the initial data of {role}, from which the other "
 		     "nodes replicate",
     [REQUEST_RESEED] = "{role} continues from the copy of its data on {target}",
     [REQUEST_RELOAD_COPY] = "the replicated service of {role} on {target} was reloaded",
@@ -90,8 +90,8 @@ static const char *const refused[VERDICTS] = {
 			    "unreachable, has a different configuration, or its copy is broken. "
 			    "Fix that, or give up its data with --accept-data-loss",
     [VERDICT_DATA_EXISTS] =
-	"nothing was changed: {target} has data of {role} from an earlier seed (initial setup of "
-	"the replication); `failoverd status` says how to continue from that data",
+	"nothing was changed: {target} has data of {role} from an earlier `failoverd seed`; "
+        "`failoverd status` says how to continue from that data",
     [VERDICT_PRIMARY] = "{target} has the primary of {role}, and this command is only for "
 			"replicas; move the role first",
     [VERDICT_MAINTENANCE] =

@@ -207,7 +207,7 @@ def test_a_roll_stops_at_the_first_node_that_its_command_has_broken(make, tmp_pa
 
     code, text = roll.finish(f'rm -f "$0/program"; {COMMAND}')
 
-    assert code == 1 and f"beta fails its host check: app command: {program}" in text, text
+    assert code == 1 and f"beta did not pass its check: app command: {program}" in text, text
     assert "beta stays paused" in text and roll.seen() == ["beta"]
 
 

@@ -189,8 +189,7 @@ static void ended(void *context, const char *why)
 	}
 	if (guest->stage == GUEST_WAITS)
 		(void)snprintf(text, sizeof text,
-		               "the invitation has ended before this host could finish joining: %s",
-		               why);
+		               "the session with the inviting host ended early: %s", why);
 	else if (link_is_connected(guest->link))
 		(void)snprintf(text, sizeof text,
 		               "the remote host does not accept this token: it was mistyped, is "

@@ -72,7 +72,7 @@ static void save(struct step *step, const char *service)
 		return;
 	if (step->count == SAVED_MAX)
 		(void)error_set(&step->error, CODE_TOO_LARGE,
-		                "cannot add the role: the start settings of more than %d services "
+		                "the start settings of more than %d services "
 		                "would have to be changed",
 		                SAVED_MAX);
 	else
