@@ -106,22 +106,22 @@ static bool begins_with_name(const char *text, const char *name)
 {
 	const size_t length = strlen(name);
 
-	return strncmp(text, name, length) == 0 && strchr(" :", text[length]) != NULL;
+	return strncmp(text, name, length) == 0 && strchr(" :,;", text[length]) != NULL;
 }
 
-/* Whether the sentence begins with the name, or with a noun and the name, as in "role web". */
-static bool has_subject(const char *text, const char *name)
+/* Returns whether the sentence begins with the name, or has it after a noun as in "role web". */
+static bool mentions(const char *text, const char *name)
 {
-	static const char *const leads[] = {
-	    "", "role ", "resource ", "member ", "node ", "witness ", "when last heard, node "};
+	static const char *const nouns[] = {"role ", "resource ", "member ", "node ", "witness "};
 
-	for (size_t i = 0; i < sizeof leads / sizeof *leads; i++) {
-		const size_t length = strlen(leads[i]);
-
-		if (strncmp(text, leads[i], length) == 0 && begins_with_name(text + length, name))
-			return true;
+	for (size_t i = 0; i < sizeof nouns / sizeof *nouns; i++) {
+		for (const char *at = text; (at = strstr(at, nouns[i])) != NULL;) {
+			at += strlen(nouns[i]);
+			if (begins_with_name(at, name))
+				return true;
+		}
 	}
-	return false;
+	return begins_with_name(text, name);
 }
 
 /* Whether the sentence is about this role or member, or about a resource of the role. */
@@ -131,10 +131,10 @@ static bool is_about(const char *text, const cJSON *subject)
 
 	cJSON_ArrayForEach(resource, json_get(subject, "resources"))
 	{
-		if (has_subject(text, json_string(resource, "name", "?")))
+		if (mentions(text, json_string(resource, "name", "?")))
 			return true;
 	}
-	return has_subject(text, json_string(subject, "name", "?"));
+	return mentions(text, json_string(subject, "name", "?"));
 }
 
 /* Prints what is wrong with a role or member, or soon could be. The exit code covers the whole

@@ -34,21 +34,43 @@ def all_up(member):
     until(true, f"every role is up as {member.name} sees it")
 
 
-def test_epochs_are_not_rounded(cluster):
-    status = cluster.start().owned("alpha").alpha.status()
-    epoch = 2**53 + 1
-    status["roles"][0].update(epoch=epoch, epoch_text=str(epoch))
+def shown(cluster, status, name):
+    """Returns what `failoverd status NAME` prints if the daemon answers with `status`."""
+    (cluster.path / "control.sock").unlink(missing_ok=True)
     with socket.socket(socket.AF_UNIX) as listener:
         listener.bind(str(cluster.path / "control.sock"))
         listener.listen()
         listener.settimeout(PATIENCE)
         with subprocess.Popen(
-            [BINARY, "status", "web", "--run-dir", cluster.path], stdout=subprocess.PIPE, text=True
+            [BINARY, "status", name, "--run-dir", cluster.path], stdout=subprocess.PIPE, text=True
         ) as client:
             with listener.accept()[0] as connection, connection.makefile() as questions:
                 for _ in questions:  # a greeting, then the status
                     connection.sendall(json.dumps({"ok": True, **status}).encode() + b"\n")
-                assert f"epoch {epoch}" in client.stdout.read()
+            return client.stdout.read()
+
+
+def test_the_status_of_a_role_or_member_has_the_warnings_that_name_it(cluster):
+    status = cluster.start().owned("alpha").all_ready().alpha.status()
+    about = {
+        "web: begins with the name": {"web"},
+        "resource app is not monitored": {"web"},
+        "role web cannot run on node beta": {"web", "beta"},
+        "when last heard, node beta, a standby, ran something": {"beta"},
+        "witness w1 is silent": {"w1"},
+        "role web2 cannot run on node beta-2": set(),
+        "the web is not a role here": set(),
+    }
+    for name in "web", "beta", "w1":
+        text = shown(cluster, {**status, "warnings": list(about)}, name)
+        assert [s for s in about if s in text] == [s for s in about if name in about[s]], text
+
+
+def test_epochs_are_not_rounded(cluster):
+    status = cluster.start().owned("alpha").alpha.status()
+    epoch = 2**53 + 1
+    status["roles"][0].update(epoch=epoch, epoch_text=str(epoch))
+    assert f"epoch {epoch}" in shown(cluster, status, "web")
 
     def move():
         with cluster.alpha.connect() as connection, connection.makefile() as answers:
