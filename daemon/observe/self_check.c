@@ -245,7 +245,7 @@ static void check_own_libraries(struct self_check *check)
 	if (!library_is_replaced_here(file))
 		return;
 	(void)snprintf(text, sizeof text,
-	               "the daemon still uses %s, an old library that was replaced: run `failoverd "
+	               "the daemon still uses %s, which was replaced on disk: run `failoverd "
 	               "reload --keep-config`",
 	               file);
 	add_finding(check, false, true, text);

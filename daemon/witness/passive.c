@@ -241,7 +241,7 @@ static void judge_time(struct passive_witness *witness)
 		return;
 	}
 	(void)snprintf(why, sizeof why,
-	               "the witness takes up to %s to answer, more than a quarter of the lease: "
+	               "it takes up to %s to answer, more than a quarter of the lease: "
 	               "its vote may come too late",
 	               span_string(span_ms(took.ns / 1000000)).text);
 	set_health(witness, HEALTH_SLOW, why);

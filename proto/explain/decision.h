@@ -253,7 +253,7 @@ struct decision {
 	const char *text; /* borrowed until the next step; NULL: none */
 };
 
-enum { DECISION_TEXT_BYTES = 256 };
+enum { DECISION_TEXT_BYTES = 384 };
 
 enum log_level decision_level(const struct decision *decision);
 

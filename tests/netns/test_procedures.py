@@ -317,7 +317,7 @@ def test_a_reload_names_a_role_that_it_displaces_on_another_node(make):
 
     assert (
         "role test on beta: stopped: no node can take the role; "
-        "the node has no capacity left besides role db\n" in plan
+        "the node has no capacity left next to role db\n" in plan
     )
     assert "role test would be stopped" in cluster.command(C, "reload")[2]
     for name in (C, B, A):

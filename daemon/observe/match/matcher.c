@@ -437,7 +437,7 @@ static void note_troubles(struct matcher *matcher, uint8_t match, const struct c
 	}
 	if (!was_in_order && is_in_order(item))
 		log_write(matcher->settings.log, LEVEL_INFO,
-		          "match %s: the comparison of the nodes passes again", item->match->name);
+		          "match %s: the reachable nodes agree again", item->match->name);
 }
 
 /* Writes to an empty `why` the reason that this match keeps this host from the role. */

@@ -91,7 +91,7 @@ void status_witness_no_vote(cJSON *list, const struct status_sources *from, stru
 	if (!peer.abstaining)
 		return;
 	json_sentence(list,
-	              "%s has no votes on record, or has lost them, so this witness does not vote: "
+	              "witness %s has no votes on record, or has lost them: "
 	              "it votes after a minute with a majority of members that have their state; "
 	              "without such a majority, run `failoverd force-quorum`%s",
 	              setup->members[index].name,

@@ -174,7 +174,7 @@ static void warn_of_copy(const struct status_health *health, const struct member
 	if (source == ROLES_MAX || view->owner == NO_MEMBER || view->owner_phase != PHASE_UP)
 		return;
 	if (placement_forbids(member, view->setup_role, view->owner).kind == CONSTRAINT_REPLICA)
-		json_sentence(health->problems, "%s runs on %s, whose replica of %s is out of date",
+		json_sentence(health->problems, "%s runs on %s, whose replica of %s is not current",
 		              name, setup->members[view->owner].name, setup->roles[source].name);
 	else if (read_only_penalty(member, view->setup_role, view->owner) > 0)
 		json_sentence(health->warnings, "%s runs on the primary of %s, not on a replica",
@@ -663,10 +663,10 @@ static void judge_role(const struct status_health *health, const struct status_s
 		return;
 	}
 	if (view->is_phase_unknown)
-		json_sentence(health->warnings,
-		              "role %s is on %s, as %s shows; only that node knows if it is up",
-		              name, setup->members[view->owner].name,
-		              setup->members[view->shown_by].name);
+		json_sentence(
+		    health->warnings,
+		    "role %s is on %s, as %s shows; only its owner knows whether it is up", name,
+		    setup->members[view->owner].name, setup->members[view->shown_by].name);
 	if (!view->is_phase_unknown &&
 	    (view->owner == NO_MEMBER || view->owner_phase != PHASE_UP)) {
 		report_role(health, exposure->gives_way ? health->giving_way : health->consequences,
