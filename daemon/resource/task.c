@@ -272,9 +272,8 @@ static void describe_end(struct task *task, struct child_end end)
 		snprintf(task->problem, sizeof task->problem,
 		         "exited, but its exit status cannot be read: %s", end.meaning);
 	else if (!end.known)
-		snprintf(
-		    task->problem, sizeof task->problem,
-		    "exited with an unknown status, because an earlier daemon started the process");
+		snprintf(task->problem, sizeof task->problem,
+		         "exited with an unknown status, because an earlier daemon started it");
 	else if (!end.exited)
 		snprintf(task->problem, sizeof task->problem, "was killed by %s (%s)", end.cause,
 		         end.meaning);

@@ -158,7 +158,7 @@ static const char *describe_stray(const struct subject *subject, const struct st
 	if (view->is_released && !view->watch->is_always_up)
 		return "stopping it again";
 	if (subject->resource.config->stray == STRAY_REPORT)
-		return "stop it there by hand: failoverd does not (stray = report)";
+		return "stop it there by hand (stray = report)";
 	if (subject->standby->is_drained && !view->is_pending &&
 	    view->watch->spared_until.ns != INSTANT_PAST.ns)
 		return "failoverd leaves it running for five minutes, because the node is drained";

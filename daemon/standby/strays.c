@@ -86,7 +86,7 @@ static void describe_address(const struct strays *strays, uint8_t resource,
 		    "by another program or by hand; remove it there (%s)",
 		    address, place->interface, role,
 		    hooks->is_silent(hooks->context, stray->role)
-			? "failoverd's packet filter keeps this host from answering for it"
+			? "the packet gate keeps this host from answering for it"
 			: "both this host and the role's owner may answer for the address");
 }
 

@@ -325,10 +325,9 @@ static enum code adopt_orphan(struct runner *runner, const struct record_entry *
                               struct error *error)
 {
 	static const char *const reasons[] = {
-	    [FATE_DROPPED] = "this resource was removed from its role",
+	    [FATE_DROPPED] = "it was removed from its role",
 	    [FATE_CHANGED] = "its configuration has changed",
-	    [FATE_STALE] =
-		"this resource is left over from an earlier time when this node owned the role",
+	    [FATE_STALE] = "it is left over from an earlier time when this node owned the role",
 	    [FATE_STOPPING] = "the previous daemon had begun to stop this resource",
 	    [FATE_INTERRUPTED] =
 		"the previous daemon was starting this resource, and the result is unknown",

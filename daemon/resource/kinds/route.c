@@ -216,7 +216,7 @@ static void note_missing(struct route *route, const struct error *error)
 	if (!is_missing(route)) {
 		route->missing_since = now;
 		log_write(resource->context->log, LEVEL_WARNING,
-		          "resource %s: %s; trying again to add the route", resource->config->name,
+		          "resource %s: %s; trying to add it again", resource->config->name,
 		          error->text);
 	}
 	const bool is_late = instant_since(now, route->missing_since).ns >= span_ms(GRACE_MS).ns;
@@ -244,8 +244,7 @@ static void note_repair(struct route *route)
 	if (!is_missing(route) && instant_before(now, route->log_at))
 		return;
 	route->log_at = instant_plus(now, span_ms(LOG_AGAIN_MS));
-	log_write(resource->context->log, LEVEL_WARNING,
-	          "resource %s: %s was missing from the kernel's routing tables; restored",
+	log_write(resource->context->log, LEVEL_WARNING, "resource %s: %s was missing; restored it",
 	          resource->config->name, route->text);
 }
 

@@ -160,7 +160,7 @@ static bool may_still_run(const struct service_view *view)
 static const char *doubt_of(const struct service_view *view)
 {
 	if (view->has_lost_commands)
-		return "its systemd unit file is gone or masked: restore the file";
+		return "its systemd unit file is gone or masked: restore it";
 	return view->stop_failure != NULL ? view->stop_failure : "the service's last stop failed";
 }
 
@@ -598,10 +598,10 @@ static void report_warning(const struct service_view *view, bool *was_warned)
 {
 	const bool is_warned = view->warning[0] != '\0';
 	if (is_warned && !*was_warned)
-		(void)printf("service %s would keep running if failoverd crashed: %s\n", view->name,
-		             view->warning);
+		(void)printf("service %s would keep running if guard and worker both ended: %s\n",
+		             view->name, view->warning);
 	else if (!is_warned && *was_warned && view->state == SERVICE_UP)
-		(void)printf("service %s is protected again: it stops if failoverd dies\n",
+		(void)printf("service %s will now be stopped if guard and worker both end\n",
 		             view->name);
 	*was_warned = is_warned;
 	(void)fflush(stdout);

@@ -351,9 +351,8 @@ static enum code add(struct vip *vip, bool *had_right, struct error *error)
 	if (vip->is_present)
 		vip_announce_soon(vip);
 	else if (vip_remove(vip, &removal) != CODE_OK)
-		code = error_set(error, CODE_SYSTEM,
-		                 "address %s may be partly added, and removing it failed: %s",
-		                 vip->text, removal.text);
+		code = error_set(error, CODE_SYSTEM, "%s may be partly added: %s", vip->text,
+		                 removal.text);
 	return code;
 }
 

@@ -181,8 +181,7 @@ static void on_timer(void *context)
 	if (!is_late && !was_due)
 		return;
 	(void)snprintf(reason, sizeof reason,
-	               is_late ? "no answer within %s"
-	                       : "the probe's process was killed, but is still running after %s",
+	               is_late ? "no answer within %s" : "killed, but still running after %s",
 	               span_string(limit_of(run)).text);
 	answer(run, PROBE_FAILED, reason);
 }

@@ -331,7 +331,8 @@ static enum code judge_replica(struct course *course, const struct step *step)
 	if (!set_has(status->connected, replica))
 		return error_set(
 		    &course->error, CODE_TIMEOUT,
-		    "the primary's status has no replica.%s line, so the replica is not connected",
+		    "the primary's status has no replica.%s line, so the replica counts as "
+		    "disconnected",
 		    name_of(course, replica));
 	if (status->confirmed[replica] < course->mark)
 		return error_set(&course->error, CODE_TIMEOUT,
@@ -755,6 +756,6 @@ const struct subcommand command_check_driver = {
     .summary = "test a driver for replicated data, without a cluster",
     .details =
 	"Creates DIRECTORY, and runs two copies of the data in it as this user. In the parameters, "
-        "%d is the directory of each copy and %a its address. See failoverd-driver(7).",
+	"%d is the directory of each copy and %a its address. See failoverd-driver(7).",
     .is_hidden = true,
 };

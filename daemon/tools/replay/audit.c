@@ -357,8 +357,8 @@ static void taken(struct inspection *inspection, struct audit_role *role, uint64
 
 	if (epoch < role->epoch || (epoch == role->epoch && role->owner != self))
 		violated(inspection,
-		         "epochs do not grow, although they must with each new owner: %s acquires "
-		         "role %s at epoch %" PRIu64 ", but the role was already at epoch %" PRIu64,
+		         "epochs do not grow: %s acquires role %s at epoch %" PRIu64
+		         ", but the role was already at epoch %" PRIu64,
 		         inspection->audit->names[inspection->member], role->name, epoch,
 		         role->epoch);
 	role->epoch = epoch;

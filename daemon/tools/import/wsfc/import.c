@@ -561,7 +561,7 @@ void import_group(struct import *import, const struct wsfc_object *group)
 		sheet_remark(
 		    &import->sheet,
 		    "Role \"%.100s\", the name and address of the Windows cluster itself: not "
-		    "imported and not needed, as failoverd commands work on every member.",
+		    "imported; leave it there. failoverd commands work on every member.",
 		    group->name);
 	else if (!has_program(&role))
 		remark_all(import, &role);

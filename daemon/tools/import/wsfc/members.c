@@ -224,13 +224,14 @@ static void write_share(struct import *import, const char *share)
 	            share[strlen(share) - 1] == '\\' ? "" : "\\");
 	const bool is_known = value_path(wanted, path, NULL) == CODE_OK && sheet_can_hold(wanted) &&
 	                      powershell_quote(wanted, &quoted);
-	sheet_comment(
-	    sheet,
-	    "The witness stays on the file share %.200s. Allow the computer account of "
-	    "each node to change files there, or set login and password_file.%s",
-	    share,
-	    is_known ? " Then complete this file except for the line `id`, and run on each node:"
-		     : "");
+	sheet_comment(sheet,
+	              "The witness stays on the file share %.200s. Allow the computer account of "
+	              "each node to change files there, or set login and password_file.%s",
+	              share,
+	              is_known
+	                  ? " Then complete this file, leave out the line `id` for now, and run "
+	                    "on each node:"
+	                  : "");
 	if (is_known) {
 		sheet_verbatim(sheet, "  New-Item -ItemType Directory -Force -Path %s",
 		               quoted.bytes);
