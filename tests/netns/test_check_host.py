@@ -38,7 +38,9 @@ def test_a_redirect_is_named_for_ipv6(cluster, family):
         ],
     )
     out = cluster.checked("alpha")
-    assert ("six-ip redirect: chain incoming of table proxy" in out) == (family != "ip"), out
+    assert ("six-ip redirect: firewall chain incoming of table proxy" in out) == (family != "ip"), (
+        out
+    )
     assert "four-ip redirect" not in out
 
 

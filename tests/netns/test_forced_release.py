@@ -219,7 +219,7 @@ def test_a_stop_that_takes_longer_than_half_of_release_is_a_warning(ledger):
     warning = [text for text in cluster.status("alpha").json["warnings"] if "resource took" in text]
     assert warning and "`release` allows only 500ms" in warning[0]
     assert rows()[0].startswith("warning ") and "more than half of release (500ms)" in rows()[0]
-    assert "at most" in cluster.must("alpha", "status", "web")
+    assert ", longest " in cluster.must("alpha", "status", "web")
     before = cluster.members["alpha"].daemon.worker
     cluster.members["alpha"].daemon.kill_worker()
     cluster.wait_for(

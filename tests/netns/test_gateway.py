@@ -74,7 +74,7 @@ def test_an_address_without_an_interface_follows_its_network_across_a_rename(mak
     prober.wait_owner("beta")
     since = boottime()
     cluster.must("beta", "reload", "--force")
-    cluster.wait_log("beta", f"{VIP} on interface ens3 continues", after=since)
+    cluster.wait_log("beta", f"{VIP} is still on interface ens3", after=since)
 
 
 def test_an_address_without_an_interface_waits_for_its_network_and_moves_with_it(make):
@@ -321,7 +321,7 @@ def test_the_route_to_the_network_of_an_address_is_repaired(make, length):
         wait_routes()
         since = boottime()
         cluster.must("alpha", "reload", "--force")
-        cluster.wait_log("alpha", f"{GATEWAY6} on interface eth0 continues", after=since)
+        cluster.wait_log("alpha", f"{GATEWAY6} is still on interface eth0", after=since)
     assert len(host.plumb(["ip", "route", "show", "192.168.5.0/24"]).splitlines()) == 1
 
 

@@ -94,7 +94,7 @@ def failing_restart(scene, **more):
     scene.hold("data", "bad")
     code, _, text = cluster.command("w1", "restart", "data")
     assert code == 1 and "start exited with status 1" in text, text
-    all_say(cluster, "problems", "although data has failed")
+    all_say(cluster, "problems", "although resource data has failed")
     assert scene.events().count("tried") == 1 and "alpha app start 1" not in scene.events()
     scene.seen += len(scene.events())
     return cluster

@@ -295,7 +295,7 @@ def test_a_new_worker_restores_the_order_that_was_lost_before_it(make):
     router.host.ip(f"addr del {OWN}/24 dev eth0", f"addr add {OWN}/24 dev eth0")
     daemon.deaths_caused += 1
     os.kill(worker, signal.SIGKILL)
-    router.cluster.wait_log("alpha", f"{VIP} on interface eth0 continues")
+    router.cluster.wait_log("alpha", f"{VIP} is still on interface eth0")
     router.cluster.wait_for(lambda: router.addresses()[0]["local"] == OWN, "the order")
 
 

@@ -238,7 +238,7 @@ def test_btrfs_does_not_copy_the_state_on_write(make):
     cluster.wait_for(lambda: shell(has_attribute), "the confined worker has made the file again")
     warns = (
         f"{beta.binary} check --config failoverd.ini --key node.key --state-dir $PWD/state "
-        "--run-dir $PWD/run | grep 'on each write'"
+        "--run-dir $PWD/run | grep 'copy-on-write'"
     )
     assert not shell(warns)
     assert shell("cat state/state >state/copy; mv state/copy state/state")

@@ -267,7 +267,7 @@ def test_an_outage_continues_through_the_end_of_a_maintenance(cluster, seen_by, 
     assert cluster.alpha.ask("maintenance", "web").returncode == DONE
     file.with_suffix(".broken").touch()
     (answers if seen_by == "probe" else file).unlink()
-    all_exit(cluster, UNHEALTHY, "although data has failed")
+    all_exit(cluster, UNHEALTHY, "although resource data has failed")
     began = time.monotonic()
     has_failed_for(cluster, 1500)
     if reloads:
