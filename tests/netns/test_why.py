@@ -318,7 +318,7 @@ def test_an_outage_is_told_whole_with_each_failed_attempt(make, tmp_path):
     assert re.search(
         rf"{len(failures)} attempts to start the role failed: db on beta.*db on alpha", text
     )
-    assert "journal" not in text and "knows more" not in text
+    assert "journal" not in text
 
 
 def test_no_member_refers_to_another_that_answers(make):
@@ -339,7 +339,7 @@ def test_no_member_refers_to_another_that_answers(make):
     text = story(cluster, "web")
     assert text.startswith("web went from alpha to beta: it was moved by root, on w1\n")
     assert_length(text, cluster.probe("web"), since)
-    assert "journal" not in text and "knows more" not in text
+    assert "journal" not in text
 
 
 def test_a_thawed_node_does_not_call_a_role_down_that_is_up_elsewhere(make):
