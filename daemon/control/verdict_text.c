@@ -91,7 +91,7 @@ static const char *const refused[VERDICTS] = {
 			    "Fix that, or give up its data with --accept-data-loss",
     [VERDICT_DATA_EXISTS] =
 	"nothing was changed: {target} has data of {role} from an earlier `failoverd seed`; "
-        "`failoverd status` says how to continue from that data",
+	"`failoverd status` says how to continue from that data",
     [VERDICT_PRIMARY] = "{target} has the primary of {role}, and this command is only for "
 			"replicas; move the role first",
     [VERDICT_MAINTENANCE] =

@@ -282,5 +282,5 @@ const struct subcommand command_import_wsfc = {
     .summary = "convert a Windows cluster's export and print it",
     .details =
 	"FILE is the output of export-wsfc.ps1 on the Windows cluster; - is standard input. What "
-        "has no equivalent is listed at the end, with what to do instead. Changes nothing.",
+	"has no equivalent is listed at the end, with what to do instead. Changes nothing.",
 };

@@ -121,7 +121,7 @@ START_TEST(a_member_that_cannot_read_its_key_looks_for_its_name)
 	ck_assert(cut_off_loses_state(before, after, "beta", why));
 	ck_assert_str_eq(
 	    why, "the new file no longer lists this member, beta: stop its daemon to remove it, or "
-	         "see RENAME THE CLUSTER OR A MEMBER in failoverd-cookbook(7)");
+		 "see RENAME THE CLUSTER OR A MEMBER in failoverd-cookbook(7)");
 	free(before);
 	free(after);
 }
@@ -169,7 +169,7 @@ START_TEST(a_member_is_dropped_only_without_vote_and_roles)
 	    cut_off_is_dropped(before, after, 0, (struct cut_off_stake){.may_vote = true}, why));
 	ck_assert_str_eq(
 	    why, "the new file no longer lists voter beta, whose vote is in use and would be lost: "
-	         "first set votes = 0 for that voter, in the file of every member");
+		 "first set votes = 0 for that voter, in the file of every member");
 	before->setup.members[0].is_passive = true;
 	ck_assert(
 	    cut_off_is_dropped(before, after, 0, (struct cut_off_stake){.may_vote = true}, why));

@@ -392,8 +392,8 @@ START_TEST(members_and_roles_with_equal_ids_are_refused)
 	                 "the names of [node alpha] and [node beta] happen to have the same hash, "
 	                 "so failoverd cannot tell the members apart; rename one of them");
 	ck_assert_uint_eq(load->findings.items[0].line, 2);
-	ck_assert(
-	    tells(load, "the names of [role ledger] and [role second] happen to have the same "
+	ck_assert(tells(load,
+	                "the names of [role ledger] and [role second] happen to have the same "
 	                "hash, so failoverd cannot tell the roles apart; rename one of them"));
 	free(draft);
 	free(load);

@@ -51,7 +51,8 @@ def test_a_minority_is_forced_and_the_others_return(make, calm):
         plan
         == """\
 The voters will be: gamma
-Forcing quorum is not safe by itself: the members left out may be a majority, or hold a role without one.
+Forcing quorum is not safe by itself: the members left out may be a majority, \
+or hold a role without one.
 These members must be off now, and start again with `failoverd run --join`: alpha, beta
 Guaranteed: no role has two owners, if that is so.
 Not guaranteed: anything, while one of those members runs without having been started with --join.

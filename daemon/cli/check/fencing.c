@@ -403,10 +403,10 @@ static void check_fabric(struct check *check, const struct config_fence *fence)
 		problem = "two nodes without a third vote need a power fence agent; add a witness";
 	else if (fences_for_status(config, fence->member) == fence)
 		problem = "this fence agent's status does not prove that a node is powered off; "
-		          "remove early_status";
+			  "remove early_status";
 	else if (!has_fenced_role(&config->setup, fence->member))
 		problem = "this fence agent protects only roles with fence = before-takeover, and "
-		          "the node that it fences has no such role";
+			  "the node that it fences has no such role";
 	if (problem != NULL) {
 		check_missing(
 		    check, row,

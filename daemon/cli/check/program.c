@@ -115,7 +115,7 @@ static bool check_is_unmounted(const struct check *check, const char *path, stru
 /* --- rows about files */
 
 static const char HIDDEN[] = "hidden by ProtectHome= in failoverd's systemd unit; allow access in "
-                             "a drop-in with ProtectHome=no";
+			     "a drop-in with ProtectHome=no";
 
 /* Remembers a fact for this resource, so that it gets only one row. Returns true only the first
  * time for each `what` and path. */
@@ -289,12 +289,12 @@ static void check_privilege(struct check_subject *on, const char *path, enum pri
 {
 	static const char *const texts[] = {
 	    [PRIVILEGE_USER] = "cannot become another user in failoverd's systemd sandbox, where "
-	                       "set-user-ID bits have no effect; use the key 'user' instead",
+			       "set-user-ID bits have no effect; use the key 'user' instead",
 	    [PRIVILEGE_GROUP] =
 		"cannot switch to another group in failoverd's systemd sandbox, where set-group-ID "
-	        "bits have no effect; add the command's user to that group",
+		"bits have no effect; add the command's user to that group",
 	    [PRIVILEGE_CAPABILITIES] = "does not get its file capabilities in failoverd's systemd "
-	                               "sandbox; if it needs them, set user or probe_user to root",
+				       "sandbox; if it needs them, set user or probe_user to root",
 	};
 
 	if (!platform_root_is_limited(on->check->guard) || !subject_is_new(on, "privilege", path) ||
@@ -444,7 +444,7 @@ static void check_contents(struct check_subject *on, const char *path, bool is_p
 }
 
 static const char READ_ONLY[] = "read-only file system; if failoverd's systemd sandbox is the "
-                                "cause, allow writing in a drop-in with ReadWritePaths=";
+				"cause, allow writing in a drop-in with ReadWritePaths=";
 
 static void check_operand(struct check_subject *on, const struct command *command)
 {

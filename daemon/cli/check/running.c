@@ -279,7 +279,7 @@ static enum code check_libraries(void *context, const char *name, const struct r
 	if (pid != 0)
 		check_warning(context, record->resource,
 		              "process %" PRId64 " still uses %s, which was replaced on disk: "
-		                                 "restart the resource to load the new library",
+		              "restart the resource to load the new library",
 		              pid, file);
 	return CODE_OK;
 }

@@ -40,7 +40,7 @@ static const struct story {
                   "9000 alpha wanted 1 reason=started asked_on=w1"},
 	.question = {.is_majority = true},
 	.cause = "web is down: it was stopped by an operator, on w1; an operator started the role "
-                 "again, but it has not come up",
+		 "again, but it has not come up",
     },
     {
 	/* The obstacle has ended, and that of beta has not. */
@@ -127,7 +127,7 @@ static const struct story {
                   "51 alpha releasing 1 reason=unfit", "52 alpha interrupted 1 reason=release",
                   "60 alpha owner-seen 2 peer=beta"},
 	.cause = "web went from alpha to beta: alpha cannot run the role: resource ip: eth0 has no "
-                 "carrier",
+		 "carrier",
     },
     {
 	.lines = {UP_ON_ALPHA,
@@ -197,7 +197,7 @@ static const struct story {
 	.lines = {SEEN_ON_BETA, "5000 alpha member-one-way 0 peer=beta", "5300 alpha acquired 2",
                   "5309 alpha up 2"},
 	.cause = "web went from beta to alpha: beta could send heartbeats, but received none from "
-                 "the other members",
+		 "the other members",
     },
     {
 	.lines = {UP_ON_ALPHA, "5070 alpha resource-failed 1" EXITED,

@@ -21,7 +21,7 @@ static const char WEIGHTLESS[] =
     "In a sync group without sync_group_tracking_weight, keepalived ignores this weight. As in "
     "keepalived, the node cannot have the role while the interface is down";
 static const char OF_INSTANCE[] = "In keepalived this weight changed the priority of one instance. "
-                                  "In failoverd it counts for the whole sync group";
+				  "In failoverd it counts for the whole sync group";
 static const char FILE_VALUE[] =
     "Left out: a probe cannot multiply a weight by the number in a file. Add a resource of type "
     "probe that tests for the values that matter, with a probe_weight";

@@ -15,7 +15,7 @@ enum { ADVICE_MAX = 128, SEEN_MAX = 4 * LINES_MAX, WORD_LENGTH = 500 };
 
 static const char NEEDLESS[] = "No equivalent in failoverd, and none is needed";
 static const char UNKNOWN[] = "Left out, as the import does not know this setting, or it is not "
-                              "valid in this place; keepalived.conf(5) says what it did";
+			      "valid in this place; keepalived.conf(5) says what it did";
 static const char REPEATED[] =
     "Left out, as this setting is repeated and another line takes precedence";
 static const char UNREAD[] =
@@ -37,17 +37,17 @@ static const char HOOK[] =
 static const char SILENCE[] =
     "failoverd detects a lost host by its missing heartbeats: see TIMING in failoverd.ini(5)";
 static const char LISTS[] = "Not imported, as ~SEQ and ~LST are not expanded: write out the lines "
-                            "that this generates, and import the file again";
+			    "that this generates, and import the file again";
 static const char STATIC[] = "Static addresses and routes are not part of a role: add this to the "
-                             "network configuration of each host";
+			     "network configuration of each host";
 static const char ANSWERS[] = "In failoverd the owner always accepts packets for the role's "
-                              "addresses: drop them in a firewall if it must not";
+			      "addresses: drop them in a firewall if it must not";
 static const char PATHS[] = "failoverd's heartbeats do not use this address. For another heartbeat "
-                            "path, add an address to 'address' of every member";
+			    "path, add an address to 'address' of every member";
 static const char PREEMPT[] = "Left out, as keepalived ignores this preemption setting with state "
-                              "MASTER, priority 255 or nopreempt";
+			      "MASTER, priority 255 or nopreempt";
 static const char COUNT[] = "Left out: the imported probe only checks once a second whether any "
-                            "process has the tracked name";
+			    "process has the tracked name";
 static const char NO_PASSWORD[] =
     "failoverd signs every datagram with the member's key, so no VRRP password is needed";
 static const char ANNOUNCE[] =

@@ -28,7 +28,7 @@ static const char UNSURE[] =
     "In failoverd this weight moves the role. Whether it did so in keepalived depends on the "
     "priority in a host's file that was not given: import the files of all hosts";
 static const char OTHER_ORDER[] = "The instances of this sync group prefer different hosts. The "
-                                  "imported role uses the host order of the first instance";
+				  "imported role uses the host order of the first instance";
 static const char MIXED[] =
     "The keepalived hosts differ in whether or when they preempt. In failoverd, failback is the "
     "same for all nodes, and is taken from the most preferred host";
@@ -36,7 +36,7 @@ static const char ALONE[] =
     "No other keepalived file has an instance with this virtual_router_id and this name or first "
     "address, so the imported role has only one node";
 static const char UNGROUPED[] = "Not all hosts have this sync group with the same instances. In "
-                                "failoverd these instances always move together";
+				"failoverd these instances always move together";
 static const char NO_ROOM[] =
     "Left out, as the new configuration already has the maximum number of roles or resources";
 

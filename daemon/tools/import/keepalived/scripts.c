@@ -14,10 +14,10 @@
 static const char ADAPTER[] = "/usr/share/failoverd/notify-keepalived";
 
 static const char SHELL[] = "failoverd runs this script line in a shell, as keepalived 1 did. "
-                            "Since version 2, keepalived passes shell characters to an executable "
-                            "program as arguments, so the line may have done something else";
+			    "Since version 2, keepalived passes shell characters to an executable "
+			    "program as arguments, so the line may have done something else";
 static const char ESCAPES[] = "keepalived reads a backslash as in C, even within single quotes. "
-                              "The import reads it as a shell does: check the command above";
+			      "The import reads it as a shell does: check the command above";
 static const char SEARCH[] =
     "This check searches command lines, so in failoverd it can match the shell that runs it, or "
     "another probe. Put a letter of the pattern in brackets, as in '[n]ginx'";
@@ -27,9 +27,9 @@ static const char USER[] =
 static const char GROUP[] =
     "The script's group is not imported: the probe runs with the groups of its user";
 static const char UNWRITTEN[] = "This script cannot be written as a failoverd command. Put it into "
-                                "a file, and replace the <...> above with that file's path";
+				"a file, and replace the <...> above with that file's path";
 static const char GUESSED[] = "On a host whose keepalived file was not imported, the notify script "
-                              "gets this host's priority. Correct 'priority=' in notify_state";
+			      "gets this host's priority. Correct 'priority=' in notify_state";
 
 /* --- commands */
 
