@@ -27,7 +27,7 @@ function Fake($Names) {
     }
 }
 function Once($What, $Condition) { Assert-That (& $Condition) $What; 1 }
-function Ran($Code, $Text = '') { @{ Code = $Code; Text = $Text } }
+function Ran($Code, $Text = '') { @{ Code = $Code; Text = $Text; Output = $Text } }
 function At($Second) { @{ TimeCreated = [datetime]::Today.AddSeconds($Second) } }
 function Acl {
     $rules = $args.ForEach{ @{ AccessControlType = 'Allow'; IdentityReference = @{ Value = $_ } } }

@@ -61,14 +61,15 @@ function Start-Tool($Program, [string[]] $Words, $Directory, [switch] $IsLive) {
     @{ Process = $process; Streams = $streams }
 }
 
-# Code and Text. A program that takes longer is killed, and has the code 'timeout'.
+# Returns Code, Text (both streams) and Output (the first stream: the standard output, unless the
+# caller reads that). A program that takes longer is killed, and has the code 'timeout'.
 function Wait-Tool($Tool, $Seconds = 5 * $PatienceSeconds) {
     $code = 'timeout'
     if ($Tool.Process.WaitForExit(1000 * $Seconds)) { $code = $Tool.Process.ExitCode }
     else { $Tool.Process.Kill() }
     # A child that it has left behind may keep the pipes open.
     $texts = foreach ($stream in $Tool.Streams) { if ($stream.Wait(5000)) { $stream.Result } }
-    @{ Code = $code; Text = "$texts".Trim() }
+    @{ Code = $code; Text = "$texts".Trim(); Output = $texts | Select-Object -First 1 }
 }
 
 function Get-ToolResult($Program, [string[]] $Words) { Wait-Tool (Start-Tool $Program $Words) }
@@ -90,7 +91,7 @@ function Assert-Failoverd([string[]] $Words, [int[]] $Codes = 0, $Pattern = '') 
 # Nothing if that daemon does not answer.
 function Get-Status($Member = 'alpha') {
     $done = Get-ToolResult $Failoverd ('status', '--json', '--run-dir', "$(Get-Place $Member)\run")
-    if ($done.Code -in 0, 3, 6) { ConvertFrom-Json $done.Text }
+    if ($done.Code -in 0, 3, 6) { ConvertFrom-Json $done.Output }
 }
 
 # sc.exe translates its labels, but not these values.
