@@ -239,7 +239,7 @@ BAD = {
     "silent name server": (
         ("spare", FREE, "--dns-name", "no.example.org", "--dns-server", "127.0.0.1"),
         REFUSED,
-        "MISSING  spare-dns",
+        "name server 127.0.0.1 does not answer",
     ),
     "line in service": (("spare\nuser = sam", FREE), USAGE, "control character"),
     "comment in service": (("spare ; x", FREE), USAGE, "semicolon"),

@@ -135,7 +135,7 @@ static char *write_question(struct addition *addition, const char *member)
 	          true);
 	json_text(question, "address", address_string(&role->address).text, true);
 	json_text(question, "dns_name", role->dns_name, true);
-	json_bool(question, "registers", role->dns_server[0] != '\0');
+	json_text(question, "dns_server", role->dns_server, true);
 	/* Tell the member whether the survey found the service running there, provided that it ran
 	 * anywhere. After an interruption, an operator may have started the service on another
 	 * host. */

@@ -10,6 +10,7 @@
 #include <string.h>
 #include <uv.h>
 
+#include "config/dns.h"
 #include "config/value.h"
 #include "daemon/base/endpoint.h"
 #include "daemon/base/json.h"
@@ -18,6 +19,7 @@
 #include "daemon/platform/ping.h"
 #include "daemon/platform/service_manager.h"
 #include "daemon/platform/service_undo.h"
+#include "daemon/resource/kinds/dns.h"
 #include "daemon/state/versions.h"
 
 enum { PING_MS = 1000 };
@@ -240,10 +242,30 @@ static void inspect_name(struct survey *survey, const char *name, const struct a
 		              name, uv_strerror(failed), address_string(address).text);
 }
 
+/* Reports a problem unless one of the name servers answers for the name. `check` only warns of a
+ * silent server, because a role runs without its DNS record. For a new role, the likely cause is a
+ * mistyped address. */
+static void inspect_name_servers(struct survey *survey, const char *record, const char *list)
+{
+	struct dns_name name = {.record = record};
+	struct dns_records found;
+	struct error error;
+
+	if (dns_servers_read(list, &name.servers, &error) == CODE_OK) {
+		for (unsigned i = 0; i < name.servers.count; i++) {
+			if (dns_ask(&name, &name.servers.at[i], &found, &error) == CODE_OK)
+				return;
+		}
+	}
+	json_sentence(survey->problems, "DNS name %s cannot be registered with --dns-server: %s",
+	              record, error.text);
+}
+
 cJSON *survey_member(const struct options *options, const cJSON *question)
 {
 	struct survey survey = {.answer = cJSON_CreateObject()};
 	const char *name = json_string(question, "dns_name", "");
+	const char *servers = json_string(question, "dns_server", "");
 	struct address address;
 	struct found_service found;
 
@@ -260,6 +282,8 @@ cJSON *survey_member(const struct options *options, const cJSON *question)
 	inspect_service(&survey, json_string(question, "unit", ""));
 	inspect_address(&survey, &address);
 	if (name[0] != '\0')
-		inspect_name(&survey, name, &address, json_is(question, "registers"));
+		inspect_name(&survey, name, &address, servers[0] != '\0');
+	if (name[0] != '\0' && servers[0] != '\0')
+		inspect_name_servers(&survey, name, servers);
 	return survey.answer;
 }

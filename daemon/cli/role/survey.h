@@ -12,7 +12,7 @@
 
 /*
  * Surveys this member for a new role. The question has "is_node", "unit", "address", "dns_name"
- * ("" for none) and "registers" (a resource will create the DNS name).
+ * ("" for none) and "dns_server" (where a resource will register the DNS name; "" for nowhere).
  * The answer, which the caller deletes, has:
  *
  *   "file"        the digest of this member's file
