@@ -77,7 +77,7 @@ def test_an_installation_that_fails_says_why_and_leaves_no_service():
         (data / "failoverd.ini").write_text("[cluster]\nmisspelt = 1\n")
         (data / "node.key").touch()
         log = refusal()
-        assert "'misspelt' in <cluster>" in log
+        assert "'misspelt' in section <cluster>" in log
         assert services() == [] and (data / "node.key").exists(), log
         succeed(console.type(r"sc create failoverd binPath= C:\other\failoverd.exe"))
         assert "another directory" in refusal()

@@ -3,7 +3,7 @@
 
 from nodes.database import ADDRESS, ROLE
 
-REBUILT = "is rebuilt"
+REBUILT = "has been rebuilt"
 
 
 def sql(cluster, name, statements):

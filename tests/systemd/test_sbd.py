@@ -11,6 +11,7 @@ from test_examples import disk  # noqa: F401
 SBD = Manual("failoverd-fence.5").section("SBD")
 DEVICE = "/dev/disk/by-id/wwn-0x6001405b"
 #: sbd gets no rights, because it would reset this host. So it ends where it would reset its node.
+#: /dev/null stands in for its watchdog. `check` refuses that in /etc/default/sbd.
 HARMLESS = f"""
 mkdir -p /dev/disk/by-id /etc/systemd/system/sbd.service.d
 mknod {DEVICE} b 7 MINOR; chown nobody {DEVICE}
@@ -22,10 +23,11 @@ CapabilityBoundingSet=
 Restart=no
 RuntimeDirectory=sbd
 PIDFile=/run/sbd/pid
+EnvironmentFile=/etc/default/sbd-lab
 ExecStart=
 ExecStart=/usr/sbin/sbd $SBD_OPTS -R -p /run/sbd/pid watch
 END
-printf 'SBD_WATCHDOG_DEV=/dev/null\\nSBD_MOVE_TO_ROOT_CGROUP=no\\n' >>/etc/default/sbd
+printf 'SBD_WATCHDOG_DEV=/dev/null\\nSBD_MOVE_TO_ROOT_CGROUP=no\\n' >/etc/default/sbd-lab
 mkdir -p /etc/systemd/system/failoverd.service.d
 cp /usr/share/failoverd/drop-ins/ocf.conf /etc/systemd/system/failoverd.service.d/
 """

@@ -279,12 +279,17 @@ def test_services_of_an_owner_whose_worker_hangs_end_before_others_start(service
     replaced = "the worker is unresponsive while resources must be stopped"
     before = services.log("alpha").count(replaced)
     worker = services.worker("alpha")
+    # Otherwise the new worker may win a role back before beta asks for it.
+    services.must("alpha", "pause", "alpha")
     services.signal("alpha", signal.SIGSTOP, worker)
-    for unit in UNITS:
-        services.wait_up(unit, "beta", seen_by="beta", timeout=PATIENCE)
-    services.wait_for(
-        lambda: services.log("alpha").count(replaced) > before, "a new worker stops the units"
-    )
+    try:
+        for unit in UNITS:
+            services.wait_up(unit, "beta", seen_by="beta", timeout=PATIENCE)
+        services.wait_for(
+            lambda: services.log("alpha").count(replaced) > before, "a new worker stops the units"
+        )
+    finally:
+        services.must("beta", "resume", "alpha")
 
 
 def test_services_of_an_owner_without_power_start_elsewhere(services):
