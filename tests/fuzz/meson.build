@@ -73,12 +73,13 @@ if get_option('fuzzers')
   wrapped = {
     'config': ['-Wl,--wrap=crypto_core_ed25519_is_valid_point,--wrap=crypto_sign_seed_keypair'],
   }
-  foreach name : ['admission',  'config', 'connections', 'console', 'control', 'dns', 'door',
+  # The daemon's own libraries supply what the sources above refer to, but no fuzzer runs.
+  foreach name : ['admission', 'config', 'connections', 'console', 'control', 'dns', 'door',
       'driver', 'handover', 'import', 'join',
       'journal', 'keepalived', 'member', 'memory', 'metadata', 'news', 'output', 'question',
       'recording', 'records', 'renewal', 'says', 'state', 'store', 'tar', 'wire', 'witness']
     executable('fuzz_' + name, 'fuzz_' + name + '.c', include_directories: root, link_with: fuzzed,
-      c_args: sanitized, dependencies: fuzz_dependencies,
+      c_args: sanitized, dependencies: [fuzz_dependencies, daemon],
       link_args: ['-fsanitize=fuzzer,address,undefined', wrapped.get(name, [])])
   endforeach
 endif
