@@ -9,6 +9,7 @@ import contextlib
 import http.server
 import os
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -61,9 +62,12 @@ class Node:
         (self.place / "failoverd.ini").write_text(text)
 
     def init(self, **witness):
-        """Returns the identity."""
+        """Sets up the witness of a new cluster, and returns its identity. The witness gets votes
+        only if the state directory is empty, and other tests leave states in the default one."""
         self.write(**witness)
-        said = run(self.program, "witness", "init", "cloud", *self.files)
+        shutil.rmtree(self.place / "state", ignore_errors=True)
+        state = ["--state-dir", f"Z:{self.place}/state"]
+        said = run(self.program, "witness", "init", "cloud", *self.files, *state)
         return re.search(r"\b[0-9a-f]{32}\b", said)[0]
 
     def is_refused(self, why, **witness):
