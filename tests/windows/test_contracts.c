@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Answers of Windows that Microsoft documents and that wine never gives. Each test replaces the
+ * Answers of Windows that wine never gives, or gives only in a race. Each test replaces the
  * function that gives them. The service of the tests is never started.
  */
 #include "daemon/platform/service_manager.h"
@@ -11,7 +11,9 @@
 #include "tests/suite.h"
 #include "tests/windows/stand_ins/habits.h"
 
+#include "daemon/platform/sockets.h"
 #include "daemon/platform/windows/job.h"
+#include "daemon/platform/windows/loop.h"
 #include "daemon/platform/windows/scm.h"
 
 static const char UNIT[] = "failoverd-scm";
@@ -267,6 +269,97 @@ START_TEST(an_answer_that_comes_after_its_round_counts_in_the_next)
 }
 END_TEST
 
+/* --- races */
+
+static struct registration {
+	WAITORTIMERCALLBACK callback;
+	void *context;
+} registered;
+
+static BOOL WINAPI note_wait(HANDLE *wait, HANDLE object, WAITORTIMERCALLBACK callback,
+                             void *context, ULONG limit_ms, ULONG flags)
+{
+	typedef BOOL(WINAPI * function)(HANDLE *, HANDLE, WAITORTIMERCALLBACK, void *, ULONG,
+	                                ULONG);
+	registered = (struct registration){callback, context};
+	return ((function)(uintptr_t)windows.original)(wait, object, callback, context, limit_ms,
+	                                               flags);
+}
+
+static void count_call(void *calls)
+{
+	++*(int *)calls;
+}
+
+/* A stopped watch is about to be freed, and watch_stop does not wait for the pool thread. */
+START_TEST(a_late_callback_does_not_wake_a_stopped_watch)
+{
+	enum { STOPPED, RUNNING, WATCHES };
+	const HANDLE event = CreateEventA(NULL, FALSE, FALSE, NULL);
+	struct watch *watches[WATCHES];
+	struct registration waits[WATCHES];
+	int calls[WATCHES] = {0};
+	uv_loop_t loop;
+	ck_assert_int_eq(uv_loop_init(&loop), 0);
+	replace("kernel32.dll", "RegisterWaitForSingleObject", (void (*)(void))note_wait);
+	for (int i = 0; i < WATCHES; i++) {
+		ck_assert_int_eq(
+		    watch_open(&watches[i], &loop, event, WATCH_EVENT, count_call, &calls[i]), 0);
+		waits[i] = registered;
+	}
+	watch_stop(watches[STOPPED]);
+	for (int i = 0; i < WATCHES; i++)
+		waits[i].callback(waits[i].context, FALSE);
+	while (calls[RUNNING] == 0)
+		(void)uv_run(&loop, UV_RUN_ONCE);
+	for (int i = 0; i < WATCHES; i++)
+		watch_close(watches[i], NULL);
+	(void)uv_run(&loop, UV_RUN_DEFAULT);
+	ck_assert_int_eq(uv_loop_close(&loop), 0);
+	CloseHandle(event);
+	ck_assert_int_eq(calls[STOPPED], 0);
+}
+END_TEST
+
+static BOOL WINAPI lose_pipe(const wchar_t *name, DWORD limit_ms)
+{
+	enum { HANDLES_CLOSED = 676 };
+	(void)name, (void)limit_ms;
+	SetLastError(HANDLES_CLOSED);
+	return FALSE;
+}
+
+static void note_status(uv_connect_t *connect, int status)
+{
+	*(int *)connect->data = status;
+}
+
+/* A reload closes the control pipe while a command may be waiting for a free pipe instance. */
+START_TEST(a_pipe_that_closes_during_the_wait_counts_as_absent)
+{
+	static const char name[] = "\\\\.\\pipe\\failoverd-busy";
+	const HANDLE server =
+	    CreateNamedPipeA(name, PIPE_ACCESS_DUPLEX, PIPE_TYPE_BYTE, 1, 0, 0, 0, NULL);
+	const HANDLE other = CreateFileA(name, GENERIC_READ, 0, NULL, OPEN_EXISTING, 0, NULL);
+	int status = 0;
+	uv_connect_t connect = {.data = &status};
+	uv_loop_t loop;
+	uv_pipe_t pipe;
+	ck_assert(other != INVALID_HANDLE_VALUE);
+	ck_assert_int_eq(uv_loop_init(&loop), 0);
+	(void)uv_pipe_init(&loop, &pipe, 0);
+	replace("kernel32.dll", "WaitNamedPipeW", (void (*)(void))lose_pipe);
+	platform_access_connect(&connect, &pipe, "failoverd-busy", note_status);
+	(void)uv_run(&loop, UV_RUN_DEFAULT);
+	uv_close((uv_handle_t *)&pipe, NULL);
+	(void)uv_run(&loop, UV_RUN_DEFAULT);
+	ck_assert_int_eq(uv_loop_close(&loop), 0);
+	CloseHandle(other);
+	CloseHandle(server);
+	ck_assert_int_eq(status, UV_ENOENT);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -275,6 +368,8 @@ int main(void)
 	    a_job_whose_list_is_incomplete_is_not_empty,
 	    a_pending_service_without_a_process_number_is_not_down,
 	    the_process_number_of_a_stopped_service_is_ignored,
+	    a_late_callback_does_not_wake_a_stopped_watch,
+	    a_pipe_that_closes_during_the_wait_counts_as_absent,
 	};
 	const struct suite suite = {
 	    .name = "contracts of Windows",

@@ -13,11 +13,43 @@
 
 struct watch {
 	uv_async_t wakeup;
-	HANDLE wait; /* NULL while no wait is registered */
+	HANDLE wait;      /* NULL while no wait is registered */
+	uintptr_t number; /* identifies the watch to on_signalled; never reused */
+	struct watch *next;
 	void (*signalled)(void *context);
 	void *context;
 	void *owned; /* freed together with the watch */
 };
+
+/*
+ * The watches that on_signalled may wake. The callback looks its watch up here, so it does no harm
+ * if it runs after watch_stop, and watch_stop need not block the loop until the callback has ended.
+ */
+static struct {
+	SRWLOCK lock; /* never held across a call that blocks */
+	struct watch *first;
+	uintptr_t last_number;
+} waiting = {.lock = SRWLOCK_INIT};
+
+static void add_waiting(struct watch *watch)
+{
+	AcquireSRWLockExclusive(&waiting.lock);
+	watch->number = ++waiting.last_number;
+	watch->next = waiting.first;
+	waiting.first = watch;
+	ReleaseSRWLockExclusive(&waiting.lock);
+}
+
+static void remove_waiting(const struct watch *watch)
+{
+	AcquireSRWLockExclusive(&waiting.lock);
+	struct watch **link = &waiting.first;
+	while (*link != NULL && *link != watch)
+		link = &(*link)->next;
+	if (*link != NULL)
+		*link = watch->next;
+	ReleaseSRWLockExclusive(&waiting.lock);
+}
 
 static void on_closed(uv_handle_t *handle)
 {
@@ -32,13 +64,17 @@ static void on_wakeup(uv_async_t *wakeup)
 	watch->signalled(watch->context);
 }
 
-/* Runs on a pool thread. UnregisterWaitEx ensures that the watch is not freed before this callback
- * returns. */
-static VOID CALLBACK on_signalled(void *context, BOOLEAN timed_out)
+/* Runs on a pool thread. */
+static VOID CALLBACK on_signalled(void *number, BOOLEAN timed_out)
 {
-	struct watch *watch = context;
 	(void)timed_out;
-	(void)uv_async_send(&watch->wakeup);
+	AcquireSRWLockExclusive(&waiting.lock);
+	struct watch *watch = waiting.first;
+	while (watch != NULL && watch->number != (uintptr_t)number)
+		watch = watch->next;
+	if (watch != NULL)
+		(void)uv_async_send(&watch->wakeup);
+	ReleaseSRWLockExclusive(&waiting.lock);
 }
 
 int watch_open(struct watch **watch, uv_loop_t *loop, HANDLE object, enum watch_kind kind,
@@ -55,8 +91,9 @@ int watch_open(struct watch **watch, uv_loop_t *loop, HANDLE object, enum watch_
 	made->wakeup.data = made;
 	made->signalled = signalled;
 	made->context = context;
-	if (object != NULL && !RegisterWaitForSingleObject(&made->wait, object, on_signalled, made,
-	                                                   INFINITE, flags)) {
+	add_waiting(made);
+	if (object != NULL && !RegisterWaitForSingleObject(&made->wait, object, on_signalled,
+	                                                   (void *)made->number, INFINITE, flags)) {
 		failed = system_uv_error(GetLastError());
 		made->wait = NULL;
 		watch_close(made, NULL);
@@ -73,10 +110,12 @@ void watch_again(struct watch *watch)
 
 void watch_stop(struct watch *watch)
 {
-	if (watch == NULL || watch->wait == NULL)
+	if (watch == NULL)
 		return;
-	/* This waits for a running callback, which never blocks. */
-	(void)UnregisterWaitEx(watch->wait, INVALID_HANDLE_VALUE);
+	remove_waiting(watch);
+	/* ERROR_IO_PENDING only means that a callback is still running. */
+	if (watch->wait != NULL)
+		(void)UnregisterWaitEx(watch->wait, NULL);
 	watch->wait = NULL;
 }
 

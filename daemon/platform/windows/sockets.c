@@ -221,6 +221,7 @@ enum {
 	PIPE_NAME_CHARACTERS = 256, /* the longest name that Windows accepts */
 	LIST_BYTES = 512,
 	BUSY_MS = 2000,
+	HANDLES_CLOSED = 676, /* ERROR_HANDLES_CLOSED, which the MinGW headers lack */
 	/* A client may read and write, but may not create a pipe of the same name. */
 	CLIENT_RIGHTS = (FILE_GENERIC_READ | FILE_GENERIC_WRITE) & ~FILE_APPEND_DATA,
 };
@@ -447,8 +448,11 @@ static int open_pipe(const wchar_t *name, int *fd)
 		    FILE_FLAG_OVERLAPPED | SECURITY_SQOS_PRESENT | SECURITY_IDENTIFICATION, NULL);
 	while (opened == INVALID_HANDLE_VALUE && GetLastError() == ERROR_PIPE_BUSY &&
 	       WaitNamedPipeW(name, BUSY_MS));
+	/* Under wine, WaitNamedPipeW fails with ERROR_HANDLES_CLOSED if the server closes the pipe
+	 * during the wait. */
 	if (opened == INVALID_HANDLE_VALUE)
-		return system_uv_error(GetLastError());
+		return GetLastError() == HANDLES_CLOSED ? UV_ENOENT
+		                                        : system_uv_error(GetLastError());
 	*fd = account_has_made(opened) ? _open_osfhandle((intptr_t)opened, 0) : -1;
 	if (*fd >= 0)
 		return 0;
