@@ -16,7 +16,7 @@ alone_ci=(sanitizers sanitizers-program)
 computing_release=(mutants packages "${computing_ci[@]}" fuzz contracts search oracle)
 # netns keeps the processors busy, so the parts that run beside it are those that need them least.
 waiting_release=(netns keepalived routed systemd domain witness mixed services ansible windows
-	program versions injection drivers chaos unit powershell)
+	windows-sweeps program versions injection drivers chaos unit powershell)
 alone_release=(sanitizers sanitizers-program gate_silence netns-alone)
 
 computing_long=(packages search sim generated_mutants contracts model unit-pure)
@@ -233,7 +233,7 @@ part_sanitizers-program() {
 build_windows() {
 	local -a options=(--cross-file scripts/cross/mingw64.ini -Ddebug=false)
 	windows=build-windows
-	if [ "$set" = ci ]; then
+	if [[ $set = ci || $part = windows-sweeps ]]; then
 		windows=build-windows-unoptimized
 		options+=(--cross-file scripts/cross/unoptimized.ini)
 	fi
@@ -262,7 +262,10 @@ part_windows-pure() {
 	under_wine "${suites[@]}"
 }
 
-part_windows() { under_wine --no-suite pure --no-suite golden --no-suite scenario; }
+part_windows() {
+	under_wine --no-suite pure --no-suite golden --no-suite scenario --no-suite sweeps
+}
+part_windows-sweeps() { under_wine --suite sweeps; }
 
 # --- pytest
 

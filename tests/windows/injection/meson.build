@@ -32,7 +32,9 @@ injector_dll = shared_module('injector', 'library.c', name_prefix: '', include_d
   link_with: injector, link_args: '-static')
 executable('pulse', 'pulse.c')
 
+# These sweeps select call sites by their source file, which only an unoptimized build records.
 foreach name : ['probes', 'iis', 'installation', 'settings', 'daemon', 'cleanup', 'share']
-  test('failing_' + name, python, suite: ['unit', 'release'], is_parallel: false, timeout: 1800,
+  test('failing_' + name, python, suite: ['unit', 'release', 'sweeps'], is_parallel: false,
+    timeout: 1800,
     args: [files('commands.py'), failoverd_exe, injector_dll, actor, appcmd, name])
 endforeach
