@@ -507,7 +507,7 @@ def test_the_cmdlet_adds_a_role_from_another_computer(cluster, tmp_path):
             "-Command",
             f"{powershell.REMOTING}; Import-Module {paths.ROOT}/scripts/windows/Failoverd;"
             "Add-FailoverdGenericServiceRole -ServiceName Ledger2 -Name second"
-            f" -StaticAddress 10.77.0.156 -Node alpha, beta -ComputerName w1 {more}",
+            f" -StaticAddress 10.77.0.165 -Node alpha, beta -ComputerName w1 {more}",
             **settings,
         )
         assert done.returncode == DONE and not done.stderr, done
@@ -518,7 +518,7 @@ def test_the_cmdlet_adds_a_role_from_another_computer(cluster, tmp_path):
     assert "[role second]" in plan and "beta: Ledger2.service: disabled" in plan
     role = json.loads(add_with("| Select-Object State, OwnerNode, ComputerName | ConvertTo-Json"))
     assert role == {"State": "Online", "OwnerNode": "alpha", "ComputerName": "w1"}
-    assert_runs_only_on_alpha(cluster, "Ledger2", "10.77.0.156")
+    assert_runs_only_on_alpha(cluster, "Ledger2", "10.77.0.165")
 
 
 def test_two_commands_at_once_leave_one_file_on_all_members(cluster):

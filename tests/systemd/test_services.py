@@ -280,7 +280,7 @@ def test_services_of_an_owner_whose_worker_hangs_end_before_others_start(service
     before = services.log("alpha").count(replaced)
     worker = services.worker("alpha")
     # Otherwise the new worker may win a role back before beta asks for it.
-    services.must("alpha", "pause", "alpha")
+    services.must("alpha", "drain", "alpha", "--keep-roles")
     services.signal("alpha", signal.SIGSTOP, worker)
     try:
         for unit in UNITS:
