@@ -214,6 +214,27 @@ class Primary:
         driver.sync(temporary)
         os.rename(temporary, self.server.file(f"pg_wal/{self.timeline:08X}{name}"))
 
+    def bridge_short_timelines(self, replayed: int) -> None:
+        """Downloads each segment that the primary cannot stream to a copy at position `replayed`.
+
+        The WAL sender reads the end of a timeline from the first segment of the next timeline. If
+        that timeline ended in the same segment, a server that archives has renamed the file to
+        .partial, and the sender fails forever. The last timeline that begins in the segment has the
+        same WAL in its file, and the startup process prefers that file."""
+        size, numbers = self.segment_size, sorted(self.ends)
+        successor = dict(zip(numbers, [*numbers[1:], self.timeline]))
+        missed: dict[int, list[int]] = {}
+        for timeline in numbers:
+            if self.ends[timeline] > replayed:
+                missed.setdefault(self.ends[timeline] // size, []).append(successor[timeline])
+        for segment, begun in missed.items():
+            *short, last = ("pg_wal/" + wal.segment_name(n, segment * size, size) for n in begun)
+            if not self.server.has(last) and not all(map(self.has_file, short)):
+                self.download(last, self.server.file(last))
+
+    def has_file(self, name: str) -> bool:
+        return self.sql.holds(f"pg_read_binary_file('{name}', 0, 1, true) IS NOT NULL")
+
     def copy_history(self, known: int) -> None:
         """Gives the copy the primary's tags, and the history files after timeline `known`."""
         timelines.write_tags(self.server, self.tags)
@@ -229,4 +250,5 @@ class Primary:
         timelines.write_tags(self.server, self.tags)
         if known == max(self.ends, default=0) and self.ends[known] == replayed:
             self.begin_segment(known, replayed)
+        self.bridge_short_timelines(replayed)
         self.copy_history(known)

@@ -105,6 +105,33 @@ def test_moves_and_restarts_skip_the_timelines_of_trial_restores(alpha, beta):
     assert restored_rows(beta) == "1 2 3"
 
 
+@both_ends
+@pytest.mark.parametrize("before, after", [(False, False), (True, False), (False, True)])
+def test_a_replica_follows_after_it_has_missed_two_promotions(alpha, beta, before, after):
+    """A promotion renames the last segment of the old timeline to .partial if the server archives.
+    The segment may be the replica's current one or a later one, and may be complete or not."""
+    alpha.run("wait-for")
+    beta.run("stop")
+    alpha.insert(2)
+    if before:
+        archive_all(alpha)
+    for row in 3, 4:
+        alpha.insert(row)
+        alpha.crash()  # a clean shutdown would begin a new segment
+        bring_up(alpha)
+    if after:
+        archive_all(alpha)
+    alpha.insert(5)
+    assert not list(alpha.path("pg_wal").glob("00000003" + "?" * 16))
+    beta.run("start")
+    beta.reaches("replica")
+    assert beta.follow(alpha)["state"] == "replica"
+    until(lambda: alpha.has_reached(beta), "the replica to catch up")
+    alpha.crash()
+    beta.run("promote")
+    assert beta.rows() == "1 2 3 4 5"
+
+
 @only_debian
 def test_a_copy_on_a_foreign_timeline_has_no_position_and_is_not_promoted(alpha):
     archive_all(alpha)
