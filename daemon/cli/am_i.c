@@ -10,8 +10,8 @@
 #include "daemon/cli/base/document.h"
 #include "proto/base/limits.h"
 
-static const struct cli_option watch_option = {.name = "--watch",
-                                               .help = "follow the changes until interrupted"};
+static const struct cli_option watch_option = {
+    .name = "--watch", .help = "keep printing each change until interrupted"};
 
 static bool is_up(const cJSON *role, const char *self)
 {

@@ -19,7 +19,7 @@
 #include "daemon/observe/status/status.h"
 
 static const struct cli_option watch_option = {
-    .name = "--watch", .help = "keep showing the status as it changes, until interrupted"};
+    .name = "--watch", .help = "keep printing each change until interrupted"};
 static const struct cli_option accept_degraded_option = {
     .name = "--accept-degraded", .help = "with --wait: succeed even if the cluster is degraded"};
 

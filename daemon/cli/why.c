@@ -22,7 +22,7 @@ static const struct cli_option at_option = {
 static const struct cli_option all_option = {.name = "--all",
                                              .help = "every member; for why, every role"};
 static const struct cli_option since_option = {
-    .name = "--since", .value = "TIME", .help = "only what happened since then: 10m, 03:12"};
+    .name = "--since", .value = "TIME", .help = "only entries since TIME, such as 10m or 03:12"};
 
 /* --- one role */
 

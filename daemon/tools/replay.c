@@ -23,9 +23,9 @@
 static const struct cli_option replay_role = {
     .name = "--role", .value = "NAME", .help = "show only decisions about this role"};
 static const struct cli_option replay_since = {
-    .name = "--since", .value = "TIME", .help = "show only decisions since TIME: 10m, 03:12"};
+    .name = "--since", .value = "TIME", .help = "only entries since TIME, such as 10m or 03:12"};
 static const struct cli_option replay_until = {
-    .name = "--until", .value = "TIME", .help = "show only decisions until TIME: 10m, 03:12"};
+    .name = "--until", .value = "TIME", .help = "only entries until TIME, such as 10m or 03:12"};
 static const struct cli_option replay_step = {.name = "--step",
                                               .help = "wait for Enter after each decision"};
 static const struct cli_option replay_audit = {

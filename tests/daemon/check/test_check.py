@@ -354,7 +354,7 @@ def test_a_missing_configuration_is_told(host):
 def test_a_configuration_that_everybody_can_write_is_refused(host, command):
     host.config.chmod(0o646)
     result = failoverd(command, *host.options())
-    assert result.code == CONFIG and "every user can change this configuration" in result.err
+    assert result.code == CONFIG and "every user can change this path" in result.err
 
 
 @pytest.mark.parametrize("name", ["named", "real", "real/below"])

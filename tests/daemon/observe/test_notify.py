@@ -69,7 +69,7 @@ def test_a_command_that_hangs_is_killed_and_run_again(told):
     pid = until(lambda: lines(told.alpha, "hung"), "the command hangs")[0]
     (told.path / "hangs").unlink()
     until(lambda: "up web" in lines(told.alpha), "the event is not lost")
-    assert "the command was killed after 2s" in told.alpha.log and not runs(pid)
+    assert "the notify command was killed after 2s" in told.alpha.log and not runs(pid)
 
 
 def test_nothing_is_lost_while_the_command_fails_and_the_daemon_restarts(told):

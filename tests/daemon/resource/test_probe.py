@@ -292,7 +292,7 @@ def test_a_certificate_has_a_name_and_an_end(certificates):
 @pytest.mark.parametrize(
     "words,says",
     [
-        (["finger", "x"], "unknown probe 'finger'; expected one of"),
+        (["finger", "x"], "unknown kind of probe 'finger'; expected one of"),
         (["tcp"], "expected tcp HOST:PORT"),
         (["tcp", "localhost"], "'localhost' has no port"),
         (["file", "/x", "newer", "x"], "newer: 'x' is not a duration"),

@@ -65,11 +65,30 @@ def test_a_resident_driver_is_replaced_without_a_failover(served, fault):
 
 
 def test_a_promotion_is_repeated_if_the_resident_driver_dies_in_it(served):
-    stall(served, served.beta, "promote")
-    served.must(served.w1, "move", "web", "beta")
-    os.kill(served.hangs(served.beta), signal.SIGKILL)
-    served.in_sync(served.beta)
-    assert served.calls(served.beta, "promote") and "promote failed" not in served.beta.log
+    beta = served.beta
+    stall(served, beta, "promote")
+
+    def hangs_in_promotion():
+        """A verb gets its own process if the resident driver is still busy with a status."""
+        before = served.calls(beta, "promote")
+        served.must(served.w1, "move", "web", "beta")
+        until(
+            lambda: served.read(beta, "hangs") or served.calls(beta, "promote") != before,
+            "the promotion begins",
+        )
+        if served.read(beta, "hangs"):
+            return True
+        served.in_sync(beta)
+        served.must(served.w1, "move", "web", "alpha")
+        served.in_sync(served.alpha)
+        wait_served(served, beta)
+        return False
+
+    until(hangs_in_promotion, "the resident driver gets the promotion")
+    before = served.calls(beta, "promote")
+    os.kill(served.hangs(beta), signal.SIGKILL)
+    served.in_sync(beta)
+    assert served.calls(beta, "promote") != before and "promote failed" not in beta.log
 
 
 def test_a_resident_driver_ends_with_its_worker(served):

@@ -321,7 +321,7 @@ def test_a_node_replaces_its_key_once_the_witness_has_the_file(red):
 
     assert "Step 1 of 3" in rotate()
     reload_nodes()
-    assert "w1: no answer" in rotate()
+    assert "w1: the member did not answer" in rotate()
     red.join()
     wait_same()
     os.link(red.alpha.path / "key", red.alpha.path / "key.old")
