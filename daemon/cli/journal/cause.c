@@ -392,6 +392,28 @@ static const struct journal_entry *find_decision(const struct incident *incident
 	return loss;
 }
 
+/* If `entry` releases this role for the sake of a follower, as in "api, which must run with this
+ * role, can run only on another node", adds the failure that had stopped the follower here. */
+static void describe_follower(struct cause *cause, const struct incident *incident,
+                              const struct journal_entry *entry)
+{
+	const char *text = after_name(after_name(entry->text));
+	const char *end = strstr(text, ", which ");
+	char role[NAME_BYTES];
+	struct incident its = *incident;
+
+	if (strcmp(entry->reason, "constraint") != 0 || end == NULL)
+		return;
+	(void)snprintf(role, sizeof role, "%.*s", (int)(end - text), text);
+	its.role = role;
+	its.loss = own_last(&its, entry, "releasing");
+	if (its.loss == NULL || strcmp(its.loss->reason, "failed") != 0)
+		return;
+	its.epoch = its.loss->epoch;
+	describe(cause, "; role %s had stopped because ", role);
+	describe_failure(cause, &its, its.loss);
+}
+
 static void explain_by_owner(struct cause *cause, const struct incident *incident)
 {
 	const struct journal_entry *decision = find_decision(incident);
@@ -407,6 +429,7 @@ static void explain_by_owner(struct cause *cause, const struct incident *inciden
 		describe_decision(cause, &its, leader);
 	} else {
 		describe_decision(cause, incident, decision);
+		describe_follower(cause, incident, decision);
 	}
 }
 

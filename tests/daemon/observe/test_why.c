@@ -60,6 +60,18 @@ static const struct story {
 	.cause = "web is down: it failed on alpha",
     },
     {
+	/* The role makes room for a follower that has failed here. */
+	.lines =
+	    {UP_ON_ALPHA, "20 alpha acquired 1 role=api",
+             "2000 alpha resource-failed 1 role=api" EXITED,
+             "2001 alpha releasing 1 role=api reason=failed",
+             "5000 alpha releasing 1 reason=constraint :web: releasing: api, which cannot stay",
+             "5002 alpha interrupted 1 reason=release", "5060 alpha owner-seen 2 peer=beta"},
+	.cause =
+	    "web went from alpha to beta: api, which cannot stay; role api had stopped because "
+	    "it failed on alpha: resource app: exited",
+    },
+    {
 	/* The carrier was back long before the node gave the role up. */
 	.lines = {UP_ON_ALPHA,
                   "50 alpha unable 1 :web: not possible here: resource ip: eth0 has no carrier",
