@@ -95,7 +95,8 @@ static const char *output_of(const struct child_options *options)
 	struct program_result result = {.text = text, .size = sizeof text - 1};
 	ck_assert_int_eq(program_run(options, span_ms(20000), &result, NULL), CODE_OK);
 	text[result.length] = '\0';
-	return strstr(result.end.problem, "a configured command") != NULL ? REFUSED : text;
+	return strstr(result.end.problem, "a command in the configuration") != NULL ? REFUSED
+	                                                                            : text;
 }
 
 struct attempt {
