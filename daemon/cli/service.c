@@ -127,10 +127,14 @@ static void remove_filter(const char *run_dir)
 	struct error error;
 
 	(void)shared_memory_find(&memory, run_dir, &error);
-	if ((memory != NULL && ledger_is_used(memory)) ||
-	    (fallback_remove(NULL, run_dir, &error) != CODE_OK && error.code != CODE_NOT_FOUND))
+	if (memory != NULL && ledger_is_used(memory))
 		(void)fprintf(stderr, "failoverd: resources or the address filter are left on this "
 		                      "host: run `failoverd cleanup`\n");
+	else if (fallback_remove(NULL, run_dir, &error) != CODE_OK && error.code != CODE_NOT_FOUND)
+		(void)fprintf(stderr,
+		              "failoverd: the address filter is left on this host: %s; "
+		              "run `failoverd cleanup`\n",
+		              error.text);
 	shared_memory_close(memory);
 }
 

@@ -19,7 +19,7 @@ DRIVE = Path(os.environ["WINEPREFIX"]) / "drive_c"
 PATIENCE_S, HANGS = 60, "hangs"
 #: failoverd has words of its own for these errors.
 OWN_WORDS = {
-    5: "only administrators may|may neither start nor stop",
+    5: "only administrators may|may neither start nor stop|permission denied|cannot read it",
     8: "(out of|short of|no) memory",
     33: "resource busy or locked",
     0xC0000017: "Not enough memory",
