@@ -4,9 +4,9 @@ resource app
 role web
 epoch 2
 boot %ddd%8b^%89\F@%ba%cb%98'/%03%b2%98
-pid 15788
-started 2225675
-group /sys/fs/cgroup/unified/failoverd.app.15628.143e0dca2323
+pid 14618
+started 3029812
+group /sys/fs/cgroup/unified/failoverd.app.13737.1b8e54b576fe
 family 0
 address 
 prefix 0
