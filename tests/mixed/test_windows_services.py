@@ -146,7 +146,8 @@ def test_the_next_daemon_says_that_services_ended_with_the_last(node):
     node.start_daemon("alpha")
     node.wait_log("alpha", "joined as", timeout=PATIENCE)
     log = node.alpha.daemon.text()
-    assert "Windows has terminated that daemon's processes" in log and "sql: adopted" not in log
+    assert "Windows has terminated that daemon's processes" in log
+    assert "sql: adopted from the previous daemon; last seen up" in log
 
 
 def test_what_starts_without_its_role_is_stopped_and_shown(node):

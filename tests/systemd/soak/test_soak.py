@@ -192,6 +192,8 @@ class Soak(Careless, Campaign):
                 None not in seen
                 and all(
                     status.json["healthy"]
+                    and status.voters == set(cluster.members)
+                    and status.may_vote
                     and status.is_active(WEB)
                     and status.owner(WEB) == seen[0].owner(WEB)
                     and all(status.is_ready(WEB, node) for node in cluster.nodes)
