@@ -165,16 +165,21 @@ static enum code end_worker(struct cleanup *cleanup, struct error *error)
 	(void)log_open_for_guard(&log, NULL);
 	const struct worker_id worker = validate_worker(cleanup->options->run_dir, memory, log);
 	log_close(log);
-	if (guard_host_end_orphan(&worker, NULL))
-		return CODE_OK;
-	struct error cause = {.text = "the process does not exit"};
-	while (!guard_host_end_orphan(&worker, &cause))
+	bool is_killed = false;
+	for (;;) {
+		struct error cause = {.text = "the process does not exit"};
+		if (guard_host_end_orphan(&worker, &cause))
+			break;
+		is_killed |= cause.code == CODE_OK;
 		if (!wait_again(end, PAUSE_MS))
 			return error_set(
 			    error, CODE_TIMEOUT,
 			    "process %" PRId64
 			    ", a worker left over from a dead daemon, cannot be killed: %s",
 			    worker.pid, cause.text);
+	}
+	if (!is_killed)
+		return CODE_OK;
 	(void)snprintf(line, sizeof line,
 	               "process %" PRId64 ", a worker left over from a dead daemon: killed",
 	               worker.pid);

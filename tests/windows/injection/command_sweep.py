@@ -19,7 +19,8 @@ DRIVE = Path(os.environ["WINEPREFIX"]) / "drive_c"
 PATIENCE_S, HANGS = 60, "hangs"
 #: failoverd has words of its own for these errors.
 OWN_WORDS = {
-    5: "only administrators may|may neither start nor stop|permission denied|cannot read it",
+    5: "only administrators may|may neither start nor stop|permission denied|cannot read it"
+    "|cannot be killed by this user",
     8: "(out of|short of|no) memory",
     33: "resource busy or locked",
     0xC0000017: "Not enough memory",
