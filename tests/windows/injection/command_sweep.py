@@ -31,7 +31,7 @@ OWN_WORDS = {
 #: limits. The last only leaves a number in the place of words or of a name.
 KNOWN = (
     "^install: GetNamedSecurityInfoW",
-    r"share\.c:serve",
+    r"share\.c:(serve|platform_serve_rerun)",
     "^probe tcp: WSAIoctl",
     ": (FormatMessageW|LookupAccountSidW) ",
 )
