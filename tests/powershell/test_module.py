@@ -340,7 +340,8 @@ def test_replicated_data_is_seeded_only_when_that_is_confirmed(shell, cluster):
     until(
         lambda: (
             all(member.status() and member.seen.may_vote for member in cluster.members)
-            and cluster.alpha.ask("status", "db").stdout.count("this copy of the data is empty") == 2
+            and cluster.alpha.ask("status", "db").stdout.count("this copy of the data is empty")
+            == 2
         ),
         "it can be seeded",
     )

@@ -115,7 +115,9 @@ def products():
 
 def shows_daemon(dashboard):
     opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-    return b"\nfailoverd_up 1" in opener.open(f"http://{dashboard}/metrics", None, PATIENCE_S).read()
+    return (
+        b"\nfailoverd_up 1" in opener.open(f"http://{dashboard}/metrics", None, PATIENCE_S).read()
+    )
 
 
 def verify(*files):
