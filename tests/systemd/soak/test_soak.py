@@ -255,6 +255,20 @@ class Soak(Careless, Campaign):
             PATIENCE,
         )
 
+    def store_maintenance(self):
+        """A cluster maintenance leaves two small files on each member, which later ones reuse."""
+        stored = "/var/lib/failoverd/maintenance"
+        self.must(self.spared, "maintenance", "--cluster", "--reason", "measuring")
+        for name, container in self.cluster.containers.items():
+            self.cluster.wait_for(
+                lambda container=container: (
+                    container.run("grep", "-q", "measuring", stored)[0] == 0
+                ),
+                f"{name} stores the maintenance",
+                PATIENCE,
+            )
+        self.must(self.spared, "maintenance", "--cluster", "--end")
+
     def measure(self):
         """The victim's daemon is equally young each time. What is allocated on first use is no
         leak: so both roles have been without an owner and on each node, and each member has
@@ -262,6 +276,7 @@ class Soak(Careless, Campaign):
         self.kind, self.dice = "measure", random.Random(self.seed)
         self.cluster.systemctl(self.victim, "restart", UNIT, timeout=PATIENCE)
         self.settle([self.victim])
+        self.store_maintenance()
         for verb, seconds in ("stop", OWNERLESS), ("start", 0):
             for role in ROLE, WEB:
                 self.must(self.spared, verb, role)
