@@ -162,8 +162,8 @@ def catch_up(server: "Server", primary: "Primary") -> None:
     configuration.refresh(server, primary)
     if not fetch.command(server):  # only the backup's own settings had a restore_command
         server.configure({layout.SAVED_RESTORE_COMMAND: more["restore_command"]})
-    primary.bridge_short_timelines(0)
     primary.copy_history(1)
+    primary.bridge_short_timelines(0)
     primary.claim_slot(recreate=True)
     server.configure({**layout.AS_REPLICA, **primary.receiver_settings()})
     recover(server, server.is_streaming, more)

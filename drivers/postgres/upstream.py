@@ -220,7 +220,10 @@ class Primary:
         The WAL sender reads the end of a timeline from the first segment of the next timeline. If
         that timeline ended in the same segment, a server that archives has renamed the file to
         .partial, and the sender fails forever. The last timeline that begins in the segment has the
-        same WAL in its file, and the startup process prefers that file."""
+        same WAL in its file, and the startup process prefers that file.
+
+        Call this after `copy_history`. Without the history, nothing shows whose timeline the file
+        belongs to, and the copy would replay it for another timeline with the same number."""
         size, numbers = self.segment_size, sorted(self.ends)
         successor = dict(zip(numbers, [*numbers[1:], self.timeline]))
         missed: dict[int, list[int]] = {}
@@ -250,5 +253,5 @@ class Primary:
         timelines.write_tags(self.server, self.tags)
         if known == max(self.ends, default=0) and self.ends[known] == replayed:
             self.begin_segment(known, replayed)
-        self.bridge_short_timelines(replayed)
         self.copy_history(known)
+        self.bridge_short_timelines(replayed)

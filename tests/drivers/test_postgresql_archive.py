@@ -4,7 +4,7 @@
 import re
 
 import pytest
-from postgresql_hosts import DEBIAN, SHARED
+from postgresql_hosts import DEBIAN, SHARED, nodes
 from test_postgresql import (  # noqa: F401 (fixtures and marks)
     both_ends,
     churn,
@@ -47,6 +47,14 @@ def archive_all(primary):
         return not list(primary.path("pg_wal/archive_status").glob("*.ready"))
 
     until(is_done, "the archiver")
+
+
+def insert_and_crash(primary, *rows):
+    """Begins a new timeline after each row, all in the same WAL segment."""
+    for row in rows:
+        primary.insert(row)
+        primary.crash()  # a clean shutdown would begin a new segment
+        bring_up(primary)
 
 
 def restored_rows(host, settings="archive_mode = off"):
@@ -115,10 +123,7 @@ def test_a_replica_follows_after_it_has_missed_two_promotions(alpha, beta, befor
     alpha.insert(2)
     if before:
         archive_all(alpha)
-    for row in 3, 4:
-        alpha.insert(row)
-        alpha.crash()  # a clean shutdown would begin a new segment
-        bring_up(alpha)
+    insert_and_crash(alpha, 3, 4)
     if after:
         archive_all(alpha)
     alpha.insert(5)
@@ -128,6 +133,35 @@ def test_a_replica_follows_after_it_has_missed_two_promotions(alpha, beta, befor
     assert beta.follow(alpha)["state"] == "replica"
     until(lambda: alpha.has_reached(beta), "the replica to catch up")
     alpha.crash()
+    beta.run("promote")
+    assert beta.rows() == "1 2 3 4 5"
+
+
+@both_ends
+def test_an_interrupted_follow_leaves_no_wal_of_an_unknown_timeline(host, alpha, beta):
+    """The archive is down, so the next primary uses the numbers of the lost timelines again."""
+    gamma = host("Gamma-3")
+    for each in alpha, beta, gamma:
+        each.variables["NODES"] = nodes("alpha", "beta", "Gamma-3")
+    alpha.run("wait-for")
+    gamma.join(alpha)
+    alpha.shell(f"chmod a-w {ARCHIVE}")
+    for row, replica in (2, beta), (3, gamma):
+        alpha.insert(row)
+        until(lambda replica=replica: alpha.has_reached(replica), "the replica to catch up")
+        replica.run("follow")
+    insert_and_crash(alpha, 98, 99)
+    alpha.path("pg_wal/00000003.history").chmod(0)  # as if alpha were lost at this step
+    assert beta.attempt("follow", PRIMARY="alpha") != 0
+    alpha.crash()
+    gamma.run("promote")
+    insert_and_crash(gamma, 4)
+    assert beta.follow(gamma)["state"] == "replica"
+    until(lambda: beta.sql("SELECT max(n) > 3 FROM t") == "t", "the replay")
+    assert beta.rows() == "1 2 3 4"
+    gamma.run("wait-for", WAIT_FOR="beta")
+    gamma.insert(5)
+    gamma.crash()
     beta.run("promote")
     assert beta.rows() == "1 2 3 4 5"
 
