@@ -166,6 +166,18 @@ def test_an_interrupted_follow_leaves_no_wal_of_an_unknown_timeline(host, alpha,
     assert beta.rows() == "1 2 3 4 5"
 
 
+@both_ends
+def test_a_copy_from_a_backup_catches_up_across_two_promotions_in_one_segment(host, alpha):
+    """The archive has that segment only as .partial files, which a recovery does not read."""
+    insert_and_crash(alpha, 2, 3)
+    beta = host("beta")
+    beta.run("rebuild", PRIMARY="alpha", PARAM_restore=f"cp -a {BACKUP}/. $PGDATA")
+    assert " kB (" not in beta.output
+    alpha.crash()
+    bring_up(beta)
+    assert beta.rows() == "1 2 3"
+
+
 @only_debian
 def test_a_copy_on_a_foreign_timeline_has_no_position_and_is_not_promoted(alpha):
     archive_all(alpha)
