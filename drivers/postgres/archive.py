@@ -168,6 +168,16 @@ def note_own_backlog(server: "Server") -> None:
     _own_backlog.update(waiting(os.listdir(server.file(STATUS))))
 
 
+def skip_superseded_segments(server: "Server") -> None:
+    """Marks a segment as archived if a later timeline repeats it. Only a receiver that reaches the
+    end of a timeline does that by itself. A primary would archive the unfinished file as if it were
+    complete, and `restore.rival_timelines` would take it for the sign of a trial restore."""
+    names = timelines.segments(server)
+    latest = {name[8:]: name for name in names}
+    for name in set(names) - set(latest.values()) - _own_backlog:
+        mark(server, name, "ready", "done")
+
+
 def skip_taken_timelines(server: "Server") -> None:
     """Skips timelines that the archive already has, as after a trial restore, or a primary that was
     lost right after its promotion."""

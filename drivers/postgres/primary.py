@@ -193,6 +193,7 @@ def tag_next_timeline(server: "Server") -> str:
     that no power cut leaves the timeline looking foreign."""
     archive.skip_taken_timelines(server)
     archive.note_own_backlog(server)
+    archive.skip_superseded_segments(server)
     archive.forget_timeline(server)
     tag, known = timelines.new_tag(), max(timelines.histories(server), default=1)
     # `follow` may have stored the tag of a timeline whose history it did not get to store.

@@ -178,6 +178,42 @@ def test_a_copy_from_a_backup_catches_up_across_two_promotions_in_one_segment(ho
     assert beta.rows() == "1 2 3"
 
 
+@both_ends
+@pytest.mark.parametrize("change", ["moves", "missed promotions"])
+def test_a_former_replica_does_not_archive_the_end_of_an_old_timeline(alpha, beta, change):
+    """A restore on a new node would take that segment for the sign of a trial restore."""
+    if change == "moves":
+        switch_over(alpha, beta)
+        switch_over(beta, primary := alpha)
+    else:
+        alpha.run("wait-for")
+        beta.run("stop")
+        insert_and_crash(alpha, 2, 3)
+        beta.run("start")
+        beta.reaches("replica")
+        beta.follow(alpha)
+        until(lambda: alpha.has_reached(beta), "the replica to catch up")
+        alpha.crash()
+        (primary := beta).run("promote")
+    primary.variables["NODES"] = nodes(primary.name)  # so that no slot keeps the segment
+    primary.run("wait-for")
+    primary.insert(4)
+    rows = primary.rows()
+
+    def has_only_new_segments():
+        primary.sql("CHECKPOINT")
+        archive_all(primary)
+        return not list(primary.path("pg_wal").glob("00000002" + "?" * 16))
+
+    until(has_only_new_segments, "the removal of the old segments")
+    primary.run("stop")
+    data = primary.data
+    primary.as_postgres(f"rm -r {data} {data}.failoverd; cp -a {BACKUP} {data}")
+    primary.run("create")
+    bring_up(primary)
+    assert primary.rows() == rows
+
+
 @only_debian
 def test_a_copy_on_a_foreign_timeline_has_no_position_and_is_not_promoted(alpha):
     archive_all(alpha)
