@@ -73,23 +73,44 @@ def end_of_shutdown(server: "Server") -> "int | None":
     return record_end(start, length, page, size) if 0 < length < page else None
 
 
+def end_of_records(server: "Server", directory: str, timeline: int, start: int) -> int:
+    """Returns the end of the last whole record after `start` in the files of one timeline.
+    pg_waldump always fails at the end of the WAL, so only its summary counts."""
+    options = ["-p", directory, "-t", str(timeline), "-s", lsn(start)]
+    code, text = server.run("pg_waldump", "--stats", *options)
+    if code < 0:
+        raise Failure("pg_waldump was killed")
+    span = text.partition("WAL statistics between ")[2].partition(":")[0].split()
+    return timelines.parse_lsn(span[-1]) if span else start
+
+
+def end_in_latest_files(server: "Server", timeline: int, start: int) -> int:
+    """Like `end_of_records`, but reads each segment from its latest timeline, as the server does.
+    After `bridge_short_timelines`, only such a file has the end of `timeline`."""
+    import tempfile
+
+    names, ancestry = timelines.segments(server), timelines.ancestry(server)
+    latest = {name[8:]: name for name in names if int(name[:8], 16) in ancestry}
+    with tempfile.TemporaryDirectory(dir=server.beside()) as links:
+        for number, name in latest.items():
+            os.symlink(server.file("pg_wal/" + name), f"{links}/{timeline:08X}{number}")
+        return end_of_records(server, links, timeline, start)
+
+
 def end_of_replay(server: "Server") -> int:
     """Returns the end of the last whole record of a replica that has replayed all its WAL. The
     search may skip what lies before the minimum recovery point, since PostgreSQL refuses a
-    promotion if that WAL is missing. pg_waldump always fails at the end of the WAL, so only its
-    summary counts."""
+    promotion if that WAL is missing."""
     least = timelines.parse_lsn(server.control_data()["Minimum recovery ending location"])
     position, ends = max(least, checkpoint(server)[1]), timelines.ends(server)
     for timeline in timelines.ancestry(server):
         limit = ends.get(timeline, 1 << 64)
         if position >= limit:
             continue
-        options = ["-p", server.file("pg_wal"), "-t", str(timeline), "-s", lsn(position)]
-        code, text = server.run("pg_waldump", "--stats", *options)
-        if code < 0:
-            raise Failure("pg_waldump was killed")
-        if span := text.partition("WAL statistics between ")[2].partition(":")[0].split():
-            position = min(timelines.parse_lsn(span[-1]), limit)
+        position = end_of_records(server, server.file("pg_wal"), timeline, position)
+        if timeline in ends and position < limit:
+            position = end_in_latest_files(server, timeline, position)
+        position = min(position, limit)
         if position < limit:
             break
     return position

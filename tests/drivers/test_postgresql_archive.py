@@ -214,6 +214,34 @@ def test_a_former_replica_does_not_archive_the_end_of_an_old_timeline(alpha, bet
     assert primary.rows() == rows
 
 
+@both_ends
+@pytest.mark.parametrize("lags", [False, True])
+def test_a_replica_that_cannot_open_has_its_position_after_two_promotions(alpha, beta, lags):
+    """A prepared transaction with many subtransactions keeps the replica from opening."""
+    for each in alpha, beta:
+        each.configure("max_prepared_transactions = 1")
+    beta.run("stop")
+    restart(alpha)
+    beta.run("start")
+    beta.reaches("replica")
+    beta.follow(alpha)
+    alpha.sql("BEGIN", *["SAVEPOINT s; INSERT INTO t VALUES (2)"] * 70, "PREPARE TRANSACTION 'p'")
+    alpha.sql("CHECKPOINT")
+    until(lambda: alpha.has_reached(beta), "the replica to catch up")
+    beta.run("stop")
+    if lags:
+        alpha.sql("SELECT pg_logical_emit_message(true, 'filler', repeat('x', 1 << 20))")
+    insert_and_crash(alpha, 3, 4)
+    beta.run("start")
+    beta.reaches("replica")
+    beta.follow(alpha)
+    until(lambda: alpha.has_reached(beta), "the replica to catch up")
+    confirmed = int(alpha.status()["replica.beta"])
+    alpha.crash()
+    facts = beta.reaches("replica")
+    assert "accepts no queries" in facts["detail"] and int(facts["position"]) >= confirmed
+
+
 @only_debian
 def test_a_copy_on_a_foreign_timeline_has_no_position_and_is_not_promoted(alpha):
     archive_all(alpha)
