@@ -4,6 +4,7 @@
  */
 #include "daemon/cli/status_view.h"
 
+#include <ctype.h>
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
@@ -102,26 +103,25 @@ static const struct {
     {"problems", PAINT_BAD, '!'}, {"risks", PAINT_WARN, '!'}, {"warnings", PAINT_PLAIN, '-'}};
 enum { LISTS = sizeof lists / sizeof lists[0] };
 
-static bool begins_with_name(const char *text, const char *name)
+/* Returns whether the character can be part of a name or a path. */
+static bool is_in_word(char c)
 {
-	const size_t length = strlen(name);
-
-	return strncmp(text, name, length) == 0 && strchr(" :,;", text[length]) != NULL;
+	return c != '\0' && (isalnum((unsigned char)c) || strchr("-_.@/\\", c) != NULL);
 }
 
-/* Returns whether the sentence begins with the name, or has it after a noun as in "role web". */
+/* Returns whether the sentence has the name as a whole word. A name that is also an English word
+ * matches too much, which is better than a hidden warning. */
 static bool mentions(const char *text, const char *name)
 {
-	static const char *const nouns[] = {"role ", "resource ", "member ", "node ", "witness "};
+	for (const char *at = text; *name != '\0' && (at = strstr(at, name)) != NULL; at++) {
+		const char *end = at + strlen(name);
 
-	for (size_t i = 0; i < sizeof nouns / sizeof *nouns; i++) {
-		for (const char *at = text; (at = strstr(at, nouns[i])) != NULL;) {
-			at += strlen(nouns[i]);
-			if (begins_with_name(at, name))
-				return true;
-		}
+		if (*end == '.') /* it ends the sentence, unless the word continues */
+			end++;
+		if ((at == text || !is_in_word(at[-1])) && !is_in_word(*end))
+			return true;
 	}
-	return begins_with_name(text, name);
+	return false;
 }
 
 /* Whether the sentence is about this role or member, or about a resource of the role. */

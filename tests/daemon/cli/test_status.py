@@ -55,11 +55,13 @@ def test_the_status_of_a_role_or_member_has_the_warnings_that_name_it(cluster):
     about = {
         "web: begins with the name": {"web"},
         "resource app is not monitored": {"web"},
-        "role web cannot run on node beta": {"web", "beta"},
+        "web cannot run on beta": {"web", "beta"},
+        "alpha cannot reach w1, so it has lost web's witness.": {"web", "w1"},
+        "nothing was heard from beta.": {"beta"},
         "when last heard, node beta, a standby, ran something": {"beta"},
         "witness w1 is silent": {"w1"},
         "role web2 cannot run on node beta-2": set(),
-        "the web is not a role here": set(),
+        "my_web on old-beta has written /srv/web/log and web.ini": set(),
     }
     for name in "web", "beta", "w1":
         text = shown(cluster, {**status, "warnings": list(about)}, name)
