@@ -22,6 +22,7 @@ enum {
 	/* the output that is buffered for the next reader: see child.h */
 	WAITING_BYTES = 64 * 1024,
 	NAME_UNITS = 96,
+	CANCEL_POLL_MS = 1,
 };
 
 struct output {
@@ -227,19 +228,23 @@ void output_read(struct output *output)
 		watch_again(output->watch);
 }
 
+/* Returns when the system no longer writes to `output`. The pool thread of a watch that has just
+ * been stopped can still consume the event, so only the OVERLAPPED structure is trusted. */
+static void cancel_read(struct output *output)
+{
+	(void)CancelIoEx(output->pipe, &output->reading);
+	while (!HasOverlappedIoCompleted(&output->reading))
+		(void)WaitForSingleObject(output->reading.hEvent, CANCEL_POLL_MS);
+}
+
 void output_close(struct output *output)
 {
-	DWORD length;
 	if (output == NULL)
 		return;
 	output->is_closing = true;
-	/* Stop the watch first, or its thread could consume the event that is waited for below. */
 	watch_stop(output->watch);
-	/* Until GetOverlappedResult has returned, the system may write to `output`. */
-	if (output->is_pending) {
-		(void)CancelIoEx(output->pipe, &output->reading);
-		(void)GetOverlappedResult(output->pipe, &output->reading, &length, TRUE);
-	}
+	if (output->is_pending)
+		cancel_read(output);
 	if (output->holders != NULL)
 		(void)fclose(output->holders);
 	CloseHandle(output->pipe);
