@@ -65,7 +65,7 @@ def why_unsettled(statuses):
         for name, status in statuses.items()
         for reason in (*_missing_votes(status, names), *_pending_changes(status))
     ]
-    return reasons + _disagreements(statuses)
+    return reasons + _disagreements(statuses) + _outdated_votes(statuses.values())
 
 
 def _missing_votes(status, names):
@@ -101,6 +101,23 @@ def _disagreements(statuses):
         f"the members disagree on {subject}: {view}"
         for subject, view in views.items()
         if len(set(view.values())) > 1
+    ]
+
+
+def _outdated_votes(statuses):
+    """A node reports in its next heartbeat that a voter has stopped abstaining. Until then, the
+    other members believe that this node cannot get a majority, and their status is degraded."""
+    obstacles = {
+        (status.json["self"], role["name"], node["member"]): node["no_takeover"]
+        for status in statuses
+        for role in status.configured_roles
+        for node in role["nodes"]
+    }
+    ready = {(role, node) for (by, role, node), why in obstacles.items() if by == node and not why}
+    return [
+        f"{member} does not know yet that {node} can get a majority for {role}"
+        for (member, role, node), why in obstacles.items()
+        if why == "no-quorum" and {(role, node), (role, member)} <= ready
     ]
 
 
