@@ -109,9 +109,14 @@ def test_the_container_of_an_owner_that_is_cut_off_ends_before_another_starts(wi
 
 
 def test_the_container_of_an_owner_whose_worker_hangs_ends_before_another_starts(wiki):
+    # Otherwise the new worker may win the role back before beta asks for it.
+    wiki.must("alpha", "drain", "alpha", "--keep-roles")
     wiki.signal("alpha", signal.SIGSTOP, wiki.worker("alpha"))
-    wiki.wait_up("wiki", "beta", seen_by="beta", timeout=PATIENCE)
-    wiki.wait_for(lambda: wiki.status("alpha"), "alpha has a new worker", PATIENCE)
+    try:
+        wiki.wait_up("wiki", "beta", seen_by="beta", timeout=PATIENCE)
+        wiki.wait_for(lambda: wiki.status("alpha"), "alpha has a new worker", PATIENCE)
+    finally:
+        wiki.must("alpha", "resume", "alpha")
 
 
 @pytest.mark.recipes("failoverd-examples.7: CONTAINER")
