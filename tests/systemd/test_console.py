@@ -36,8 +36,9 @@ IDLE = "[Service]\nExecStart=/bin/tail -f /dev/null\n[Install]\nWantedBy=multi-u
 SERVICES = {"ledger": "10.77.0.150", "billing": "10.77.0.151"}
 
 
-@pytest.fixture(name="cluster", scope="module")
+@pytest.fixture(name="cluster")
 def boot(tmp_path_factory):
+    """Each test has its own cluster, because the page shows the outages of earlier tests."""
     system = make_cockpit()
     product = make_product(tmp_path_factory.mktemp("product"), system)
     app = {"type": "process", "command": "/usr/local/bin/app", "user": "sam", "restart": "none"}
@@ -100,8 +101,6 @@ def commands(cluster):
     ("enter", "service"), [(in_cockpit, "ledger"), (in_local_console, "billing")]
 )
 def test_every_action_a_refusal_and_a_power_cut(cluster, tmp_path, enter, service):
-    cluster.settle()
-    cluster.bring("web", "alpha")
     before = len(commands(cluster))
     with enter(cluster, tmp_path) as (page, cut):
         admin = Administrator(page)
@@ -122,10 +121,6 @@ def test_every_action_a_refusal_and_a_power_cut(cluster, tmp_path, enter, servic
         stories.watch_a_power_cut(admin, lambda: cluster.power_off("alpha"))
         page.picture(paths.BUILD / f"console-{enter.__name__}.png")
         stories.lose_the_connection(admin, cut)
-    # The lab puts its own copy of the file on a machine that it boots.
-    file = cluster.containers["beta"].must("cat", "/etc/failoverd/failoverd.ini")
-    (cluster.members["alpha"].directory / "failoverd.ini").write_text(file)
-    cluster.power_on("alpha")
 
 
 @pytest.mark.parametrize(("user", "shown"), [("tom", "may not see"), ("rita", "read-only")])
