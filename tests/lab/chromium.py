@@ -128,14 +128,17 @@ class Page:
     def click(self, selector, count=1):
         """With the mouse, so that it fails if the element is covered or inert. With a `count` of 2,
         it is the second click of a double click."""
-        self.until(self.find(selector))
-        x, y = self.value(f"""(element => {{
+        # The page can remove the element at any time, so one script finds and measures it.
+        self.until(f"""window.centre = (element => {{
+            if (!element)
+                return null;
             element.scrollIntoView({{block: "center"}});
             const box = element.getBoundingClientRect();
             const frame = element.ownerDocument.defaultView.frameElement?.getBoundingClientRect();
             return [box.x + box.width / 2 + (frame?.x || 0),
                 box.y + box.height / 2 + (frame?.y || 0)];
             }})({self.find(selector)})""")
+        x, y = self.value("window.centre")
         for kind in ("mousePressed", "mouseReleased"):
             self.call(
                 "Input.dispatchMouseEvent", type=kind, x=x, y=y, button="left", clickCount=count

@@ -40,6 +40,8 @@ def logged_in(cluster, directory, user, root=""):
 
 
 def turn_on_administrative_access(page):
+    """Returns when Cockpit has loaded the page again, and the page offers its actions."""
+    page.value(f"void (window.limited = {FRAME})")
     page.document = "document"
     page.click("#super-user-indicator button")
     page.type("#switch-to-admin-access-password", PASSWORD)
@@ -47,3 +49,4 @@ def turn_on_administrative_access(page):
     page.until_shown("#super-user-indicator", "Administrative access")
     page.until("!document.querySelector('#switch-to-admin-access-password')")
     page.document = FRAME
+    page.until(f"{FRAME} !== window.limited && {page.find('[data-menu]')}")
