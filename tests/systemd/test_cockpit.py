@@ -97,6 +97,20 @@ def test_a_drain_outlives_the_session_that_began_it(cluster, tmp_path, user, lea
     assert [line["user"] for line in lines if line["event"] == "command"][-1] == user
 
 
+def test_a_late_answer_about_earlier_rights_is_ignored(cluster, tmp_path):
+    with logged_in(cluster, tmp_path, "tom", ROOT) as page:
+        page.until_shown(f"{ALPHA} [data-menu]")
+        page.value(f"""(frame => {{
+            const answers = [];
+            frame.cockpit.spawn = () => new Promise((allow, deny) => answers.push({{allow, deny}}));
+            frame.checkRights();
+            frame.checkRights();
+            answers[1].allow();
+            answers[0].deny();
+            }})({page.document}.defaultView)""")
+        assert page.text(f"{ALPHA} [data-menu]") is not None
+
+
 def test_a_role_is_added_by_hand(cluster, tmp_path):
     cluster.must("beta", "resume", "alpha")
     with logged_in(cluster, tmp_path, "ada", ROOT) as page, ThreadPoolExecutor() as pool:

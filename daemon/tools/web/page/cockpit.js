@@ -25,9 +25,14 @@ function followStyle(style) {
 	change({ style: style || localStorage.getItem("shell:style") || "auto" });
 }
 
+// Answers can arrive in any order, and only the latest check has the user's current rights.
+let latestCheck;
+
 function checkRights() {
-	cockpit.spawn(["test", "-w", CONTROL_SOCKET], { superuser: "try" })
-		.then(() => change({ canAct: true }), () => change({ canAct: false }));
+	const check = cockpit.spawn(["test", "-w", CONTROL_SOCKET], { superuser: "try" });
+	const apply = canAct => check === latestCheck && change({ canAct });
+	latestCheck = check;
+	check.then(() => apply(true), () => apply(false));
 }
 
 function lossOf(error) {
