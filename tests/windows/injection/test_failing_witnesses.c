@@ -138,6 +138,16 @@ START_TEST(a_read_gives_the_newest_vote_or_names_its_cause)
 }
 END_TEST
 
+/* A failed write can still be on its way to the server. Only one write can follow `before`, so a
+ * rival write decides whether it counts. Returns the rival's value if that won, else `before`. */
+static struct store_value race_late_write(const struct store_value *before)
+{
+	const struct vote rival = new_vote();
+	struct store_value after;
+	ck_assert_int_eq(write_vote(other, before, &rival, &after, NULL), CODE_OK);
+	return has_vote(&after, &rival) ? after : *before;
+}
+
 /* In the second loop another node has voted since the writer's last read. The writer keeps its
  * store, so what a failure has left in it shows in the read that follows. */
 START_TEST(a_write_never_pretends_and_never_overwrites_a_newer_vote)
@@ -148,7 +158,7 @@ START_TEST(a_write_never_pretends_and_never_overwrites_a_newer_vote)
 	ck_assert_int_eq(vote_store_open(&store, &place, NULL), CODE_OK);
 	ck_assert_int_eq(store->kind->read(store, &known, NULL), CODE_OK);
 	while (sweep_next()) {
-		const struct store_value before = _i == 1 ? let_the_other_vote() : known;
+		struct store_value before = _i == 1 ? let_the_other_vote() : known;
 		const struct vote vote = new_vote();
 		sweep_begin();
 		const enum code code = write_vote(store, &known, &vote, &found, &error);
@@ -156,6 +166,10 @@ START_TEST(a_write_never_pretends_and_never_overwrites_a_newer_vote)
 		const struct store_value at_once = read_truth();
 		/* After an error, the write may take effect as late as with the next read. */
 		ck_assert_int_eq(store->kind->read(store, &known, NULL), CODE_OK);
+		if (code != CODE_OK && is_same(&at_once, &before) && is_same(&known, &before)) {
+			before = race_late_write(&before);
+			ck_assert_int_eq(store->kind->read(store, &known, NULL), CODE_OK);
+		}
 		const struct store_value truth = read_truth();
 		const bool is_written = _i == 0 && has_vote(&truth, &vote);
 		sweep_expect(is_same(&known, &truth), "the next read is wrong");
