@@ -205,6 +205,16 @@ START_TEST(no_dependency_is_overlooked)
 }
 END_TEST
 
+static bool stops_by_itself(void)
+{
+	const struct instant end = instant_plus(platform_now(), span_ms(PATIENCE_MS));
+	for (; status_now().dwCurrentState != SERVICE_STOPPED; Sleep(1))
+		if (instant_reached(platform_now(), end))
+			return false;
+	return true;
+}
+
+/* If its queries fail, service_order returns as soon as the service has accepted the order. */
 START_TEST(a_stop_works_or_names_its_cause)
 {
 	struct service_manager *manager = NULL;
@@ -216,8 +226,7 @@ START_TEST(a_stop_works_or_names_its_cause)
 		const enum code code = service_order(manager, ORDER_STOP, &error);
 		sweep_end();
 		if (code == CODE_OK)
-			sweep_expect(status_now().dwCurrentState != SERVICE_RUNNING,
-			             "it still runs");
+			sweep_expect(stops_by_itself(), "it still runs");
 		else /* A refusal has a message of its own, and a list is not needed for a stop. */
 			sweep_expect(code == CODE_DENIED || (sweep_is_named(error.text) &&
 			                                     strstr(error.text, "list") == NULL),
