@@ -2,10 +2,12 @@
 """Guard and worker as processes: who starts, ends and replaces whom."""
 
 import contextlib
+import ctypes
 import fcntl
 import os
 import pathlib
 import re
+import select
 import shutil
 import signal
 import socket
@@ -233,6 +235,18 @@ def test_a_second_guard_is_refused_while_one_lives(alpha):
     assert result.returncode == REFUSED
     assert f"failoverd is already running: process {alpha.guard} " in result.stderr
     assert alpha.worker == alpha.first
+
+
+def test_a_guard_waits_for_the_lock_of_one_that_is_exiting(alpha):
+    """Windows can start the service again before the process of its last run has exited."""
+    alpha.kill()
+    libc, path, in_close_write = ctypes.CDLL(None), alpha.path / "run/lock", 8
+    with open(libc.inotify_init1(os.O_CLOEXEC), "rb") as attempts, path.open("r+") as lock:
+        fcntl.lockf(lock, fcntl.LOCK_EX)
+        assert libc.inotify_add_watch(attempts.fileno(), bytes(path), in_close_write) >= 0
+        alpha.start()
+        assert select.select([attempts], [], [], PATIENCE)[0], "the guard has not tried the lock"
+    alpha.ready()
 
 
 def test_after_both_were_killed_it_starts_again(alpha):
