@@ -50,6 +50,10 @@ class WindowsDaemon(Daemon):
 
     def processes(self):
         own = sorted(filter(self._is_ours, self.host.pids()), key=start_of)
+        # A worker is created suspended, with one thread. It stays so if its guard is killed at that
+        # moment, and must not pass for the next guard.
+        while len(own) > 2 and b"\nThreads:\t1\n" in read(f"/proc/{own[0]}/status"):
+            del own[0]
         return (*own, None, None)[:2]
 
 
