@@ -57,6 +57,13 @@ def insert_and_crash(primary, *rows):
         bring_up(primary)
 
 
+def start_and_catch_up(replica, primary):
+    replica.run("start")
+    replica.reaches("replica")
+    replica.follow(primary)
+    until(lambda: primary.has_reached(replica), "the replica to catch up")
+
+
 def restored_rows(host, settings="archive_mode = off"):
     """Restores the backup beside the cluster, up to the end of the archive."""
     host.path("/run/trial.conf").write_text(
@@ -189,10 +196,7 @@ def test_a_former_replica_does_not_archive_the_end_of_an_old_timeline(alpha, bet
         alpha.run("wait-for")
         beta.run("stop")
         insert_and_crash(alpha, 2, 3)
-        beta.run("start")
-        beta.reaches("replica")
-        beta.follow(alpha)
-        until(lambda: alpha.has_reached(beta), "the replica to catch up")
+        start_and_catch_up(beta, alpha)
         alpha.crash()
         (primary := beta).run("promote")
     primary.variables["NODES"] = nodes(primary.name)  # so that no slot keeps the segment
@@ -232,10 +236,7 @@ def test_a_replica_that_cannot_open_has_its_position_after_two_promotions(alpha,
     if lags:
         alpha.sql("SELECT pg_logical_emit_message(true, 'filler', repeat('x', 1 << 20))")
     insert_and_crash(alpha, 3, 4)
-    beta.run("start")
-    beta.reaches("replica")
-    beta.follow(alpha)
-    until(lambda: alpha.has_reached(beta), "the replica to catch up")
+    start_and_catch_up(beta, alpha)
     confirmed = int(alpha.status()["replica.beta"])
     alpha.crash()
     facts = beta.reaches("replica")

@@ -101,7 +101,6 @@ def commands(cluster):
     ("enter", "service"), [(in_cockpit, "ledger"), (in_local_console, "billing")]
 )
 def test_every_action_a_refusal_and_a_power_cut(cluster, tmp_path, enter, service):
-    before = len(commands(cluster))
     with enter(cluster, tmp_path) as (page, cut):
         admin = Administrator(page)
         stories.operate_a_role(admin)
@@ -116,7 +115,7 @@ def test_every_action_a_refusal_and_a_power_cut(cluster, tmp_path, enter, servic
             admin.confirm()
         admin.sees(f"[data-role={service}]", "Up on beta")
         admin.sees(f"[data-role={service}]", SERVICES[service])
-        assert {line["user"] for line in commands(cluster)[before:]} == {"ada"}
+        assert {line["user"] for line in commands(cluster)} == {"ada"}
 
         stories.watch_a_power_cut(admin, lambda: cluster.power_off("alpha"))
         page.picture(paths.BUILD / f"console-{enter.__name__}.png")
