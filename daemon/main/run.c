@@ -24,7 +24,7 @@
 #include "daemon/witness/clusters/clusters.h"
 #include "daemon/worker/worker.h"
 
-enum { WORDS = 12, LOCK_WAIT_MS = 3000, LOCK_PAUSE_MS = 50 };
+enum { WORDS = 12, LOCK_WAIT_MS = 3000 };
 
 /* How many state files are written at a time. One writer is enough for one member, and each costs
  * memory. The files of many clusters are written in parallel, because a file system commits
@@ -167,19 +167,6 @@ static void keep_configuration(const struct options *options, const struct choic
 	shared_memory_close(memory);
 }
 
-/* Takes the lock that allows one guard for each run directory, until this process exits. Waits
- * briefly for an earlier guard, because a Windows service counts as stopped, and can be started
- * again, before its process has exited. */
-static enum code lock_run_directory(const char *path, struct error *error)
-{
-	const struct instant end = wait_deadline(span_ms(LOCK_WAIT_MS));
-	enum code code;
-
-	while ((code = platform_lock(path, error)) == CODE_EXISTS && wait_again(end, LOCK_PAUSE_MS))
-		continue;
-	return code;
-}
-
 /* Runs the guard. A configuration that a worker would refuse is refused before any worker
  * starts. */
 static enum exit_code run_guard(struct host *host, const struct options *options,
@@ -200,7 +187,10 @@ static enum exit_code run_guard(struct host *host, const struct options *options
 
 	if (code == CODE_OK)
 		code = file_path(path, options->run_dir, "lock", &error);
-	if (code == CODE_OK && (code = lock_run_directory(path, &error)) == CODE_EXISTS)
+	/* The lock allows one guard for each run directory. An earlier guard may still hold it,
+	 * because a Windows service counts as stopped before its process has exited. */
+	if (code == CODE_OK &&
+	    (code = wait_for_lock(path, span_ms(LOCK_WAIT_MS), &error)) == CODE_EXISTS)
 		(void)error_wrap(&error, "failoverd is already running");
 	if (code == CODE_OK && choice->is_file)
 		keep_configuration(options, choice);
