@@ -218,6 +218,30 @@ def test_a_dead_node_must_lose_its_access_to_a_passive_witness(hosts, act):
     assert plan(hosts, config=config, revoked=["gamma"])["first_push"]["is_forced"]
 
 
+@pytest.mark.parametrize(
+    "old, new, section",
+    [
+        ("[role web]", "[role shop]", "[role shop]"),
+        ("resources = app", "resources = app, data", "[role web]"),
+        ("fence_ipmilan", "fence_scsi", "[fence beta]"),
+        ("nodes = alpha, beta", "nodes = beta, alpha", None),
+    ],
+    ids=["renamed role", "moved resource", "reserving agent", "other nodes"],
+)
+def test_a_revoked_node_forces_no_other_edit(hosts, old, new, section):
+    config = ROLES + "[fence beta]\nagent = fence_ipmilan\n"
+    config += "[witness share]\ntype = directory\npath = /srv/witness\n"
+    text = plan(hosts, config=config)["text"]
+    del hosts["gamma"]
+    for host in hosts.values():
+        host.update(text=text, status=status(reachable=["alpha", "beta", "share"]))
+    made = plan(hosts, config=config.replace(old, new), revoked=["gamma"])
+    if section:
+        assert made["report"]["refusal"].startswith(f"{section}: ")
+    else:
+        assert made["first_push"]["is_forced"]
+
+
 def test_only_nodes_that_get_another_driver_may_be_restarted(hosts):
     assert plan(hosts, config=ROLES + "driver = redis\n")["gaining_data"] == ["alpha", "beta"]
     assert plan(hosts, config=ROLES + "user = nobody\n")["gaining_data"] == []

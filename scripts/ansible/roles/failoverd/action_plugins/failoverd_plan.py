@@ -54,6 +54,22 @@ def has_passive_witness(text):
     return any(head.startswith("witness ") and "type" in keys for head, keys in parse(text).items())
 
 
+def check_forced_edit(text, base):
+    """`config push --force` also accepts the loss of an in-sync set or of a `stop`, and a fence
+    agent that locks an owner out of its disks. Refuses the edits that can have these effects."""
+    before = parse(base)
+    if heads := [
+        head
+        for head, values in parse(text).items()
+        for kind, key in (("role ", "resources"), ("fence ", "agent"))
+        if head.startswith(kind) and values.get(key) != before.get(head, {}).get(key)
+    ]:
+        raise Refusal(
+            f"[{'], ['.join(heads)}]: a run that replaces or removes a revoked node skips the "
+            "checks of new roles, moved resources and fence agents. Make this edit in a later run"
+        )
+
+
 def drivers_on(name, text):
     """Returns the drivers of the replicated data of which this node has a copy."""
     sections = parse(text)
@@ -361,11 +377,13 @@ class Planner:
                 f"{', '.join(absent)}: the configuration has to change, but this member is not "
                 "part of this run. Run without --limit and serial, with all hosts reachable"
             )
+        if is_forced := self.drops_revoked(text, base):
+            check_forced_edit(text, base)
         return {
             "text": text,
             "replaces": hashlib.sha256(base.encode()).hexdigest(),
             "without": without,
-            "is_forced": self.drops_revoked(text, base),
+            "is_forced": is_forced,
             "guests": [
                 host
                 for name, host in guests.items()
