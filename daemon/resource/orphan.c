@@ -11,11 +11,22 @@ enum { LINE_BYTES = 256 };
 static const struct span KILL_LIMIT = {5 * 1000000000LL};
 static const struct span GLANCE_LIMIT = {20 * 1000000LL};
 
-void clean_report(const struct cleaning *cleaning, const char *resource, const char *what)
+static void report(const struct cleaning *cleaning, const char *resource, const char *origin,
+                   const char *what)
 {
 	char line[LINE_BYTES + NAME_BYTES + 64];
-	snprintf(line, sizeof line, "resource %s: an earlier daemon left %s", resource, what);
+	snprintf(line, sizeof line, "resource %s: %s %s", resource, origin, what);
 	cleaning->asked->report(cleaning->asked->context, line);
+}
+
+void clean_report(const struct cleaning *cleaning, const char *resource, const char *what)
+{
+	report(cleaning, resource, "an earlier daemon left", what);
+}
+
+void clean_report_found(const struct cleaning *cleaning, const char *resource, const char *what)
+{
+	report(cleaning, resource, "found", what);
 }
 
 enum code clean_child(const struct cleaning *cleaning, const struct run_record *record,

@@ -52,6 +52,9 @@ extern const struct resource_part hook_parts[];
 /* Reports that an orphan was stopped. `what` completes "an earlier daemon left", as in "process 17:
  * killed". */
 void clean_report(const struct cleaning *cleaning, const char *resource, const char *what);
+/* Reports that an address or a route was removed, without blaming an earlier daemon: keepalived or
+ * an operator may have added it. */
+void clean_report_found(const struct cleaning *cleaning, const char *resource, const char *what);
 
 /* The `end` function for parts that are processes: kills the recorded process and its
  * descendants. */

@@ -208,7 +208,7 @@ def test_an_address_without_a_record_is_removed_before_the_node_joins(make):
     cluster.start("alpha")
     cluster.wait_log("alpha", "joined as incarnation")
     before = cluster.log("alpha").partition("joined as incarnation")[0]
-    assert "an earlier daemon left 10.77.0.100 on interface eth0: removed" in before
+    assert "found 10.77.0.100 on interface eth0: removed" in before
     assert "10.77.0.100" not in alpha.run(["ip", "address"])[1]
 
 

@@ -104,7 +104,7 @@ static enum code remove_and_report(const struct cleaning *cleaning, const char *
 	    routes_remove(cleaning->context.network, &entry, &was_present, error);
 	snprintf(line, sizeof line, "%s: removed", text);
 	if (was_present)
-		clean_report(cleaning, resource, line);
+		clean_report_found(cleaning, resource, line);
 	return code;
 }
 

@@ -186,7 +186,7 @@ static enum code remove_and_report(const struct cleaning *cleaning, const char *
 	if (code != CODE_DAMAGED)
 		return code == CODE_OK ? code : error_set(error, code, "%s", why.text);
 	(void)error_wrap(&why, "the first address of a network");
-	clean_report(cleaning, resource, why.text);
+	clean_report_found(cleaning, resource, why.text);
 	return CODE_OK;
 }
 
@@ -217,7 +217,7 @@ static enum code remove_address(const struct cleaning *cleaning, const char *res
 		                 text, place.interface);
 	if (code != CODE_OK)
 		return code;
-	clean_report(cleaning, resource, detail);
+	clean_report_found(cleaning, resource, detail);
 	return network_has_subinterface(address)
 	           ? network_clear(cleaning->context.network, address, error)
 	           : CODE_OK;

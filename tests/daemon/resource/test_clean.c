@@ -69,8 +69,8 @@ START_TEST(addresses_processes_and_scripts_of_a_killed_daemon_are_released)
 	ck_assert(!stage_has_address("10.9.0.100"));
 	ck_assert(!stage_is_alive(db) && !stage_is_alive(fs));
 	ck_assert_str_eq(stage_file(stage, "stopped", text, sizeof text), "stop role0 1\n");
-	ck_assert_ptr_nonnull(strstr(
-	    report, "resource ip: an earlier daemon left 10.9.0.100 on interface left0: removed"));
+	ck_assert_ptr_nonnull(
+	    strstr(report, "resource ip: found 10.9.0.100 on interface left0: removed"));
 	ck_assert_ptr_nonnull(strstr(report, "resource db: an earlier daemon left process"));
 	ck_assert_ptr_nonnull(strstr(report, "resource fs: an earlier daemon"));
 	ck_assert_msg(stage_clean(stage, NULL, report, &error) == CODE_OK, "%s", error.text);
