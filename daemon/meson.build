@@ -53,6 +53,7 @@ running_sources = files(
   'main/choice.c',
   'main/cleanup.c',
   'main/commands.c',
+  'main/exclusion.c',
   'main/host.c',
   'main/internal.c',
   'main/options.c',

@@ -163,6 +163,14 @@ enum code shared_memory_find(struct shared_memory **memory, const char *run_dir,
 	return CODE_OK;
 }
 
+bool shared_memory_exists(const char *run_dir)
+{
+	char path[FILE_PATH_BYTES];
+	uv_stat_t facts;
+	return file_path(path, run_dir, "memory", &(struct error){0}) == CODE_OK &&
+	       file_stat(path, &facts) == 0;
+}
+
 void shared_memory_close(struct shared_memory *memory)
 {
 	platform_shared_close(memory, sizeof *memory);

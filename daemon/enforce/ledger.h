@@ -121,6 +121,8 @@ enum code shared_memory_open(struct shared_memory **memory, const char *run_dir,
  * changes nothing, if there is no valid memory. */
 enum code shared_memory_find(struct shared_memory **memory, const char *run_dir,
                              struct error *error);
+/* Returns whether `run_dir` has a memory file, even one of another version or boot. */
+bool shared_memory_exists(const char *run_dir);
 void shared_memory_close(struct shared_memory *memory); /* accepts NULL; the file stays */
 
 /* Worker: stores the member's kept state. */

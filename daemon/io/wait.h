@@ -11,7 +11,6 @@
 #include <stdbool.h>
 
 #include "proto/base/clock.h"
-#include "proto/base/error.h"
 
 /* The instant at which a time limit that begins now expires. */
 struct instant wait_deadline(struct span limit);
@@ -20,6 +19,3 @@ struct instant wait_deadline(struct span limit);
  * for the pause and returns true, so the caller's last attempt ends after the deadline. Not for
  * the event loop of the daemon. */
 bool wait_again(struct instant until, unsigned pause_ms);
-
-/* Like platform_lock, but blocks for up to `limit` while another process has the lock. */
-enum code wait_for_lock(const char *path, struct span limit, struct error *error);

@@ -17,6 +17,7 @@
 #include "daemon/io/wait.h"
 #include "daemon/main/choice.h"
 #include "daemon/main/commands.h"
+#include "daemon/main/exclusion.h"
 #include "daemon/main/host.h"
 #include "daemon/platform/fallback.h"
 #include "daemon/platform/gate.h"
@@ -229,6 +230,10 @@ static enum code separate(const struct cleanup *cleanup, struct error *error)
 static enum code end_resources(struct cleanup *cleanup, struct span force_for, struct error *error)
 {
 	read_config(cleanup, force_for.ns > 0);
+	/* No daemon has run in this run directory, so a daemon with the port uses another one. */
+	if (!shared_memory_exists(cleanup->options->run_dir) && cleanup->host != NULL &&
+	    exclusion_check_ports(&cleanup->host->config, error) != CODE_OK)
+		return error_wrap(error, "a daemon may be running with another --run-dir");
 	if (separate(cleanup, error) != CODE_OK)
 		return error->code;
 	struct config *none = calloc(1, sizeof *none);

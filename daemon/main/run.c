@@ -9,9 +9,9 @@
 #include "daemon/enforce/guard.h"
 #include "daemon/enforce/validate.h"
 #include "daemon/io/file.h"
-#include "daemon/io/wait.h"
 #include "daemon/main/choice.h"
 #include "daemon/main/commands.h"
+#include "daemon/main/exclusion.h"
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/host_log.h"
 #include "daemon/platform/installation.h"
@@ -24,7 +24,7 @@
 #include "daemon/witness/clusters/clusters.h"
 #include "daemon/worker/worker.h"
 
-enum { WORDS = 12, LOCK_WAIT_MS = 3000 };
+enum { WORDS = 12 };
 
 /* How many state files are written at a time. One writer is enough for one member, and each costs
  * memory. The files of many clusters are written in parallel, because a file system commits
@@ -180,26 +180,20 @@ static enum exit_code run_guard(struct host *host, const struct options *options
 	    .reload_argv =
 		!option_is_set(options, &clusters_option) ? add_files(options, &reload) : NULL,
 	};
-	char path[FILE_PATH_BYTES];
+	const struct config *config =
+	    !option_is_set(options, &clusters_option) ? &host->config : NULL;
 	struct error error;
 	int status = EXIT_REFUSED;
 	enum code code = file_make_directory(options->run_dir, 0755, &error);
 
 	if (code == CODE_OK)
-		code = file_path(path, options->run_dir, "lock", &error);
-	/* The lock allows one guard for each run directory. An earlier guard may still hold it,
-	 * because a Windows service counts as stopped before its process has exited. */
-	if (code == CODE_OK &&
-	    (code = wait_for_lock(path, span_ms(LOCK_WAIT_MS), &error)) == CODE_EXISTS)
-		(void)error_wrap(&error, "failoverd is already running");
+		code = exclusion_lock(options->run_dir, config, &error);
 	if (code == CODE_OK && choice->is_file)
 		keep_configuration(options, choice);
 	if (code == CODE_OK && option_is_set(options, &join_option))
 		code = join_flag_set(options->state_dir, &error);
 	if (code == CODE_OK)
-		validate_memory(&(struct validation){
-		    options->run_dir,
-		    !option_is_set(options, &clusters_option) ? &host->config : NULL});
+		validate_memory(&(struct validation){options->run_dir, config});
 	host_close(host);
 	if (code == CODE_OK)
 		code = guard_run(&settings, &status, &error);
@@ -212,20 +206,6 @@ static bool is_to_clean_up(const struct options *options)
 	struct error error;
 	const bool is_so = shared_memory_find(&memory, options->run_dir, &error) == CODE_OK &&
 	                   atomic_load(&memory->worker_task) == WORKER_CLEANS_UP;
-
-	shared_memory_close(memory);
-	return is_so;
-}
-
-/* Returns whether a worker is still alive, which means that this guard replaces one that has
- * died. */
-static bool has_live_worker(const struct options *options)
-{
-	struct shared_memory *memory = NULL;
-	const bool is_so =
-	    shared_memory_find(&memory, options->run_dir, &(struct error){0}) == CODE_OK &&
-	    guard_host_worker_lives(&(struct worker_id){atomic_load(&memory->worker_pid),
-	                                                atomic_load(&memory->worker_started)});
 
 	shared_memory_close(memory);
 	return is_so;
@@ -256,9 +236,10 @@ static enum exit_code run(const struct options *options)
 	}
 	/* The guard has printed the warnings. */
 	quiet.only_errors = is_worker;
+	const bool is_start = !is_worker && !exclusion_worker_lives(options->run_dir);
 	result = option_is_set(options, &clusters_option)
 	             ? host_open_key(&host, &quiet)
-	             : choice_open(&host, &quiet, !is_worker && !has_live_worker(options), &choice);
+	             : choice_open(&host, &quiet, is_start, &choice);
 	if (result != EXIT_DONE) {
 		if (result == EXIT_CONFIG) {
 			(void)fputs("failoverd: run: refused; nothing was started\n", stderr);

@@ -86,6 +86,9 @@ extern const char GUARD_HOST_AFTERMATH[];
  * the guard does so with `argv`, and this does not return; otherwise only workers change. Returns
  * CODE_OK if the next worker runs the new program; otherwise it runs the old program. */
 enum code guard_host_renew(struct guard_host *host, char *const argv[], struct error *error);
+/* Returns whether this process has the daemon's sockets from before guard_host_renew. Call this
+ * before guard_host_open. */
+bool guard_host_has_inherited_sockets(void);
 
 enum manager_word {
 	MANAGER_READY,     /* the daemon is ready */

@@ -23,7 +23,7 @@
 #include "daemon/io/wait.h"
 #include "daemon/platform/process.h"
 
-enum { MODE = 0644 };
+enum { MODE = 0644, ASK_AGAIN_MS = 100 };
 
 void version_seal(struct version *version)
 {
@@ -214,10 +214,13 @@ static enum code complete(const struct versions *versions, struct error *error)
 
 /* Waits for the lock. Its holder may be a command that is still finishing after its operator was
  * disconnected. */
-static enum code take_lock(const char *lock, struct span patience, struct error *error)
+static enum code wait_for_lock(const char *lock, struct span patience, struct error *error)
 {
-	const enum code code = wait_for_lock(lock, patience, error);
+	const struct instant end = wait_deadline(patience);
+	enum code code;
 
+	while ((code = platform_lock(lock, error)) == CODE_EXISTS && wait_again(end, ASK_AGAIN_MS))
+		continue;
 	if (code != CODE_EXISTS)
 		return code;
 	const struct error holder = *error;
@@ -235,7 +238,7 @@ enum code versions_open(struct versions *versions, const char *file, struct span
 	if (code == CODE_OK)
 		code = name(lock, versions->file, ".lock", error);
 	if (code == CODE_OK)
-		code = take_lock(lock, patience, error);
+		code = wait_for_lock(lock, patience, error);
 	return code == CODE_OK ? complete(versions, error) : code;
 }
 

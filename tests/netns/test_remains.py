@@ -7,7 +7,7 @@ import signal
 
 import pytest
 
-from lab import Role
+from lab import Role, boottime
 from test_edits import scene  # noqa: F401 (a fixture)
 
 
@@ -316,3 +316,20 @@ def test_no_node_starts_a_role_of_which_one_without_room_has_a_leftover(scene):
     (run / "left.unknown.data").unlink()
     cluster.must("alpha", "reload", "--force")
     scene.wait("beta data start 1")
+
+
+@pytest.mark.parametrize("words", [["run"], ["run", "--join"], ["cleanup"]], ids=" ".join)
+def test_a_command_with_another_run_directory_leaves_the_daemon_alone(make, words):
+    cluster = make(timing="lan", roles=[Role("web", "10.77.0.100/24")]).boot()
+    alpha = cluster.members["alpha"]
+    files = [*alpha.options("config", "key", "state-dir"), "--run-dir", alpha.directory / "other"]
+    stored = sorted(path.name for path in (alpha.directory / "state").iterdir())
+    code, text = alpha.host.run([alpha.binary, *words, *files])
+    assert code == 1 and "is in use by another process" in text, text
+    assert "removed" not in text and "gate" not in text, text
+    assert stored == sorted(path.name for path in (alpha.directory / "state").iterdir())
+    since = boottime()
+    cluster.must("w1", "move", "web", "beta", "--wait")
+    cluster.probe("web").wait_owner("beta", after=since)
+    cluster.must("w1", "move", "web", "alpha", "--wait")
+    cluster.probe("web").wait_owner("alpha", after=since)

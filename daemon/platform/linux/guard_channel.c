@@ -63,6 +63,11 @@ void kept_sockets_hand_on(const struct kept_sockets *sockets)
 		(void)setenv(NAME, text, 1);
 }
 
+bool guard_host_has_inherited_sockets(void)
+{
+	return getenv(NAME) != NULL;
+}
+
 void kept_sockets_inherit(struct kept_sockets *sockets)
 {
 	const char *text = getenv(NAME);

@@ -432,6 +432,11 @@ enum code guard_host_renew(struct guard_host *host, char *const argv[], struct e
 	return CODE_OK;
 }
 
+bool guard_host_has_inherited_sockets(void)
+{
+	return false;
+}
+
 void guard_host_notify_manager(struct guard_host *host, enum manager_word word)
 {
 	manager_notify(host->manager, word);

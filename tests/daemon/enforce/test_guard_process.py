@@ -249,6 +249,18 @@ def test_a_guard_waits_for_the_lock_of_one_that_is_exiting(alpha):
     alpha.ready()
 
 
+def test_a_second_guard_is_refused_while_one_replaces_its_program(alpha):
+    """During its exec a guard has no worker and no lock, but it keeps the port."""
+    os.kill(alpha.guard, signal.SIGSTOP)
+    os.kill(alpha.first, signal.SIGKILL)
+    until(lambda: not runs(alpha.first), "the worker is dead")
+    (alpha.path / "run/lock").unlink()
+    result = alpha.command("run", *alpha.options())
+    os.kill(alpha.guard, signal.SIGCONT)
+    assert result.returncode == REFUSED and "is in use by another process" in result.stderr
+    assert not (alpha.path / "run/lock").exists(), "the second guard has taken the lock"
+
+
 def test_after_both_were_killed_it_starts_again(alpha):
     alpha.kill()
     alpha.start().ready()
