@@ -188,9 +188,16 @@ static enum exit_code run_guard(struct host *host, const struct options *options
 
 	if (code == CODE_OK)
 		code = exclusion_lock(options->run_dir, config, &error);
-	if (code == CODE_OK && choice->is_file)
+	if (code != CODE_OK) {
+		const enum exit_code result = fail(&error);
+
+		host_close(host);
+		platform_report_failed_start();
+		return result;
+	}
+	if (choice->is_file)
 		keep_configuration(options, choice);
-	if (code == CODE_OK && option_is_set(options, &join_option))
+	if (option_is_set(options, &join_option))
 		code = join_flag_set(options->state_dir, &error);
 	if (code == CODE_OK)
 		validate_memory(&(struct validation){options->run_dir, config});

@@ -56,6 +56,11 @@ enum code platform_check_boot(const char *state_dir, struct error *error);
  * answer, reports that it is running, and exits when the manager asks. */
 void platform_run_as_service(void);
 
+/* Tells the service manager, if it has started this process, that the service has failed, so that
+ * the manager starts it again. This is for a guard that exits before guard_host_open. Does nothing
+ * where the exit code is enough. */
+void platform_report_failed_start(void);
+
 /* Makes the host run PROGRAM_DAEMON at boot, and again when the daemon fails. Repeat the call to
  * change the command line or the user. Returns CODE_DENIED unless the caller is an administrator
  * and no other user can change the program or its paths. */

@@ -84,6 +84,10 @@ void platform_run_as_service(void)
 {
 }
 
+void platform_report_failed_start(void)
+{
+}
+
 static enum code advise(const char *what, struct error *error)
 {
 	return error_set(error, CODE_UNSUPPORTED,

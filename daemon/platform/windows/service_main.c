@@ -237,6 +237,15 @@ void manager_close(struct manager *manager)
 		free_manager(manager); /* otherwise the thread still uses the memory */
 }
 
+void platform_report_failed_start(void)
+{
+	/* The event stays open, because the manager's thread may use it until the process exits. */
+	HANDLE asked = CreateEventW(NULL, TRUE, FALSE, NULL);
+	struct manager *manager = NULL;
+	if (asked != NULL && manager_open(&manager, asked, NULL) == CODE_OK)
+		manager_close(manager);
+}
+
 static void CALLBACK end_process(void *manager, BOOLEAN is_late)
 {
 	(void)is_late;
