@@ -197,6 +197,27 @@ def a_shutdown_waits_as_long_as_the_configuration_needs(program, place):
     file.write_text(before)
 
 
+def a_command_waits_for_a_stop_in_progress(program, place):
+    """The manager refuses both a start and a stop while the service is stopping."""
+    file, log, drive = place / "failoverd.ini", place / "failoverd.log", place.parents[1]
+    before = file.read_text()
+    (drive / "slow.bat").write_text("@ping -n 4 127.0.0.1 >nul\n@exit 0\n", newline="\r\n")
+    cmd = "C:/windows/system32/cmd.exe /c"
+    file.write_text(
+        before + "[role slow]\nnodes = alpha\nresources = slow\n[resource slow]\ntype = script\n"
+        f"start = {cmd} exit 0\nstop = {cmd} 'C:\\slow.bat'\n"
+    )
+    run(program, "service", "start")
+    for verb, state in ("start", "RUNNING"), ("stop", "STOPPED"):
+        wait_for(lambda: "slow: up" in log.read_text(), "the role is up")
+        log.write_text("")
+        run("sc", "stop", "failoverd")
+        wait_for(lambda: "RUNNING" not in run("sc", "query", "failoverd"), "it is stopping")
+        run(program, "service", verb)
+        assert state in run("sc", "query", "failoverd")
+    file.write_text(before)
+
+
 def check_notices_that_it_would_not_start_at_boot(program):
     told = "does not start when this host boots: sc.exe config failoverd start= auto"
     # Wine's sc cannot change a service.
@@ -237,6 +258,7 @@ def main(program, web=None):
             look_at_pages(program, web)
         run(program, "service", "stop")
         assert exit_code() == 0
+        a_command_waits_for_a_stop_in_progress(program, place)
         a_shutdown_waits_as_long_as_the_configuration_needs(program, place)
         check_notices_that_it_would_not_start_at_boot(program)
         it_keeps_its_account_unless_told_otherwise(program, place)

@@ -431,10 +431,32 @@ enum code platform_uninstall(struct error *error)
 	return code;
 }
 
-static enum code wait_for(const struct service *service, DWORD wanted, struct span limit,
+static enum code still(bool is_starting, struct error *error)
+{
+	return error_set(error, CODE_TIMEOUT, "timed out: the failoverd service is still %s",
+	                 is_starting ? "starting" : "stopping");
+}
+
+/* Waits while the service is starting or stopping. The manager refuses a stop in these states, and
+ * answers a start with "already running". */
+static enum code wait_while_pending(const struct service *service, struct instant until,
+                                    struct error *error)
+{
+	for (;;) {
+		DWORD state;
+		const enum code code = read_state(service, &state, error);
+		if (code != CODE_OK ||
+		    (state != SERVICE_START_PENDING && state != SERVICE_STOP_PENDING))
+			return code;
+		if (instant_reached(platform_now(), until))
+			return still(state == SERVICE_START_PENDING, error);
+		Sleep(PAUSE_MS);
+	}
+}
+
+static enum code wait_for(const struct service *service, DWORD wanted, struct instant until,
                           struct error *error)
 {
-	const struct instant until = instant_plus(platform_now(), limit);
 	for (;;) {
 		DWORD state;
 		const enum code code = read_state(service, &state, error);
@@ -443,9 +465,7 @@ static enum code wait_for(const struct service *service, DWORD wanted, struct sp
 		if (state == SERVICE_STOPPED)
 			return ended(error);
 		if (instant_reached(platform_now(), until))
-			return error_set(error, CODE_TIMEOUT,
-			                 "timed out: the failoverd service is still %s",
-			                 wanted == SERVICE_RUNNING ? "starting" : "stopping");
+			return still(wanted == SERVICE_RUNNING, error);
 		Sleep(PAUSE_MS);
 	}
 }
@@ -453,13 +473,16 @@ static enum code wait_for(const struct service *service, DWORD wanted, struct sp
 enum code platform_start_service(struct span limit, struct error *error)
 {
 	static const char what[] = "start the service";
+	const struct instant until = instant_plus(platform_now(), limit);
 	struct service service;
 	enum code code = open_service(&service, SERVICE_START | SERVICE_QUERY_STATUS, what, error);
+	if (code == CODE_OK)
+		code = wait_while_pending(&service, until, error);
 	if (code == CODE_OK && !StartServiceW(service.service, 0, NULL) &&
 	    GetLastError() != ERROR_SERVICE_ALREADY_RUNNING)
 		code = failed(GetLastError(), what, error);
 	if (code == CODE_OK)
-		code = wait_for(&service, SERVICE_RUNNING, limit, error);
+		code = wait_for(&service, SERVICE_RUNNING, until, error);
 	close_service(&service);
 	return code;
 }
@@ -467,14 +490,17 @@ enum code platform_start_service(struct span limit, struct error *error)
 enum code platform_stop_service(struct span limit, struct error *error)
 {
 	static const char what[] = "stop the service";
+	const struct instant until = instant_plus(platform_now(), limit);
 	struct service service;
 	SERVICE_STATUS status;
 	enum code code = open_service(&service, SERVICE_STOP | SERVICE_QUERY_STATUS, what, error);
+	if (code == CODE_OK)
+		code = wait_while_pending(&service, until, error);
 	if (code == CODE_OK && !ControlService(service.service, SERVICE_CONTROL_STOP, &status) &&
 	    GetLastError() != ERROR_SERVICE_NOT_ACTIVE)
 		code = failed(GetLastError(), what, error);
 	if (code == CODE_OK)
-		code = wait_for(&service, SERVICE_STOPPED, limit, error);
+		code = wait_for(&service, SERVICE_STOPPED, until, error);
 	close_service(&service);
 	return code;
 }
