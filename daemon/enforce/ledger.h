@@ -62,7 +62,7 @@ struct ledger_entry {
 struct ledger_role {
 	_Atomic uint64_t id;       /* the role's id; 0 if this element is unused */
 	_Atomic int64_t lease_end; /* in nanoseconds of the lease clock */
-	_Atomic int64_t release;   /* the release time promised with `lease_end`, in nanoseconds */
+	_Atomic int64_t release;   /* nanoseconds that the release may take after `lease_end` */
 };
 
 struct memory_slot {

@@ -30,7 +30,7 @@ struct document {
 	struct instant made_at, continued_at;
 };
 
-/* How a query arrived, and how its answer goes back. */
+/* The member that has asked for a document, and the network path and the key for the answer. */
 struct answers_way {
 	uint8_t member;
 	uint8_t path;

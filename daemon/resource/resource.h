@@ -137,7 +137,7 @@ struct resource {
 	char stray_problem[DETAIL_BYTES]; /* why the last stop of a stray failed, or "" */
 	bool may_run; /* a stop failed, and nothing has shown since that the resource is down */
 	bool is_stop_final;          /* a stop failed, and cannot be repeated without an operator */
-	struct service_mark mark;    /* the mark of a service unit; see service_manager.h */
+	struct service_mark mark;    /* identifies a service's stop commands; see child.h */
 	struct instant spared_until; /* when script_kill_unit stops delaying a kill; 0 if unset */
 
 	/* The following fields are only for the status. */

@@ -15,8 +15,8 @@
 #include "proto/wire/sent.h"
 
 enum {
-	/* A member has to remember the sending times of this many of its own heartbeats: other
-	 * members answer a heartbeat with their next one, and the first answer may be lost. */
+	/* The log of sent pages has to reach back this many heartbeat intervals: other members
+	 * answer a heartbeat with their next one, and the first answer may be lost. */
 	REMEMBERED_HEARTBEATS = 4,
 	/* When fewer than ENOUGH_HEARTBEATS remain of a lease, its renewal is requested LAST_TRIES
 	 * times within the remaining time. */

@@ -66,7 +66,9 @@ static enum fate judge(const struct instances *table, struct adopted_record *rec
 	const struct instance *successor = &table->all[record->successor];
 	if (record->state == RECORD_STOPPING)
 		return FATE_STOPPING;
-	/* The instance's history may show how an interrupted start has ended. */
+	/* A start that was interrupted is kept if the previous worker has handed over its result
+	 * in `successor->now`: the instance waits for its stop, or a maintenance defers the
+	 * reaction to its failure. */
 	return record->state == RECORD_CONTINUES || successor->now.state == INSTANCE_PENDING ||
 	               successor->now.failure == FAILURE_IGNORED
 	           ? FATE_KEPT

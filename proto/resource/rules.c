@@ -30,7 +30,8 @@ struct survey {
 	/* A stray may be a second copy, so it does not wait for a dependent whose stop has
 	 * failed. */
 	struct instance_set needed_briefly;
-	/* A restart in place does not wait for strays or for tolerated orphans. */
+	/* These instances must not stop for a restart in place until a dependent has stopped.
+	 * Dependents that are strays or tolerated orphans do not count. */
 	struct instance_set needed_in_place;
 	/* A restart after a failure waits only for the dependents that restart with the instance.
 	 * No instance starts beneath such a dependent either. */

@@ -210,7 +210,7 @@ static void take_request(struct visitor *visitor, uint8_t *message, size_t lengt
 		return;
 	}
 	if (inviter->is_over) {
-		refuse(visitor, "the token has been used already, and is valid only once");
+		refuse(visitor, "the invitation for this token has ended; ask for a new token");
 		return;
 	}
 	const struct inviter_guests guests = collect(inviter, visitor);
