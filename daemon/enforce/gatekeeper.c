@@ -372,16 +372,35 @@ static void remove_gates(struct gatekeeper *keeper, const char *keep)
 		log_write(keeper->settings.log, LEVEL_WARNING, "packet gate: %s", error.text);
 }
 
+/* A gate outlives its daemon, so the gate of another run directory would silence this node's
+ * addresses forever. They can be taken out of that gate safely: the startup cleanup has removed
+ * each address for which this node has no lease. */
+static void unguard_abandoned(const struct gatekeeper *keeper)
+{
+	const struct config *config = config_of(keeper);
+	struct address addresses[CONFIG_RESOURCES_MAX];
+	size_t count = 0;
+	for (uint8_t i = 0; i < config->resource_count; i++)
+		if (type_is_address(&config->resources[i]))
+			addresses[count++] = config->resources[i].address;
+	if (count > 0 && gate_unguard_abandoned(addresses, count) > 0)
+		log_write(keeper->settings.log, LEVEL_INFO,
+		          "packet gate: the roles' addresses are no longer blocked by the gate "
+		          "of a daemon that ran with another run directory");
+}
+
 static void open_gate(struct gatekeeper *keeper)
 {
 	char name[GATE_NAME_BYTES];
 	struct error error;
 	gate_name(config_of(keeper)->cluster, keeper->settings.run_dir, name);
 	remove_gates(keeper, name);
-	if (gate_open(&keeper->gate, name, &error) == CODE_OK)
-		take_over(keeper);
-	else
+	if (gate_open(&keeper->gate, name, &error) != CODE_OK) {
 		report_absence(keeper, &error);
+		return;
+	}
+	take_over(keeper);
+	unguard_abandoned(keeper);
 }
 
 /* --- periodic checks */
@@ -479,6 +498,7 @@ enum code gatekeeper_open(struct gatekeeper *keeper, const struct layer_settings
 	if (!gatekeeper_is_needed(settings->config) || config_of(keeper)->gate == USE_OFF) {
 		(void)snprintf(keeper->why, sizeof keeper->why, "not wanted");
 		remove_gates(keeper, NULL);
+		unguard_abandoned(keeper);
 		return CODE_OK;
 	}
 	enum code code = network_open_unsubscribed(&keeper->network, error);

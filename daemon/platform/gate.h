@@ -114,6 +114,11 @@ enum code gate_remove(const char *name, struct error *error);
  * may not list gates. */
 enum code gate_remove_others(const char *run_dir, const char *keep, unsigned *removed,
                              struct error *error);
+/* Takes the addresses out of every gate in this network that no process has open, such as the gate
+ * of a daemon that ran with another run directory. Such a gate stays in effect for its other
+ * addresses and for its processes. Returns the number of removed entries; a gate that cannot be
+ * read is skipped. */
+unsigned gate_unguard_abandoned(const struct address *addresses, size_t count);
 
 /* Explains why this program has no packet gate, and what to do. */
 extern const char GATE_ABSENCE[];

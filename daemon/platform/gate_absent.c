@@ -127,3 +127,10 @@ enum code gate_remove(const char *name, struct error *error)
 	(void)name;
 	return absent(error);
 }
+
+unsigned gate_unguard_abandoned(const struct address *addresses, size_t count)
+{
+	(void)addresses;
+	(void)count;
+	return 0;
+}

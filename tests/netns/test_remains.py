@@ -3,11 +3,13 @@
 until it is down or cleared. It holds up neither the daemon nor any other role."""
 
 import re
+import shutil
 import signal
 
 import pytest
 
 from lab import Role, boottime
+from lab.daemon import Daemon
 from test_edits import scene  # noqa: F401 (a fixture)
 
 
@@ -333,3 +335,26 @@ def test_a_command_with_another_run_directory_leaves_the_daemon_alone(make, word
     cluster.probe("web").wait_owner("beta", after=since)
     cluster.must("w1", "move", "web", "alpha", "--wait")
     cluster.probe("web").wait_owner("alpha", after=since)
+
+
+def try_another_run_directory(cluster):
+    """Runs alpha's daemon once with another run directory, as a trial by hand does, and stops it.
+    Returns that directory."""
+    alpha = cluster.members["alpha"]
+    other = alpha.directory / "other"
+    files = [*alpha.options("config", "key", "state-dir"), "--run-dir", other]
+    trial = Daemon(alpha.host, "the trial", other, [alpha.binary, "run", *files])
+    trial.program.wait_line("joined as incarnation")
+    assert trial.end(signal.SIGTERM) == 0
+    return other
+
+
+@pytest.mark.parametrize("gate", ["auto", "off"])
+def test_the_gate_of_a_trial_with_another_run_directory_silences_no_later_daemon(make, gate):
+    settings = {"gate": "auto"}
+    cluster = make(timing="lan", settings=settings, roles=[Role("web", "10.77.0.100/24")])
+    shutil.rmtree(try_another_run_directory(cluster))
+    settings["gate"] = gate
+    cluster.write_configuration()
+    cluster.boot()
+    cluster.probe("web").wait_owner("alpha", after=boottime())

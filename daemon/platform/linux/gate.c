@@ -16,6 +16,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -30,10 +31,11 @@
 static_assert((int)GATE_SLOTS == (int)GATE_LAYOUT_SLOTS, "contract and kernel agree");
 static_assert((int)GATE_ADDRESSES_MAX == (int)GATE_LAYOUT_ADDRESSES, "contract and kernel agree");
 
-enum { CLOCK_LINE_BYTES = 128 };
+enum { CLOCK_LINE_BYTES = 128, PIN_FILE_BYTES = PIN_PATH_BYTES + 32 };
 
 struct gate {
 	char directory[PIN_PATH_BYTES];
+	int lock;                /* the open directory, with a shared lock; -1 if it is not open */
 	struct gate_load load;   /* owned */
 	struct gate_slot *slots; /* the kernel's map of slots, mapped into memory */
 	int64_t clock_offset_ns; /* how far this process's boot clock is ahead of the host's */
@@ -115,11 +117,37 @@ static enum code load_over(struct gate *gate, struct error *error)
 	return code == CODE_OK ? gate_load(&gate->load, gate->directory, error) : code;
 }
 
+/* Returns a number that identifies the network namespace of this process, or 0. */
+static uintmax_t network_id(void)
+{
+	struct stat network = {.st_ino = 0};
+	(void)stat("/proc/self/ns/net", &network);
+	return network.st_ino;
+}
+
+/* Builds the path of the pinned file that exists if a gate is in this process's network. */
+static void network_pin_path(const char *directory, char path[PIN_FILE_BYTES])
+{
+	(void)snprintf(path, PIN_FILE_BYTES, "%s/network-%ju", directory, network_id());
+}
+
+/* Records the gate's network, and that a process has the gate open. Only gate_unguard_abandoned
+ * needs these facts, and it skips a gate without a network, so failures are ignored. */
+static void mark_as_open(struct gate *gate)
+{
+	char path[PIN_FILE_BYTES];
+	gate->lock = open(gate->directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	network_pin_path(gate->directory, path);
+	if (gate->lock >= 0 && flock(gate->lock, LOCK_SH | LOCK_NB) == 0)
+		(void)bpf_obj_pin(gate->load.slots, path);
+}
+
 enum code gate_open(struct gate **gate, const char *name, struct error *error)
 {
 	struct gate *made = calloc(1, sizeof *made);
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
+	made->lock = -1;
 	made->load = GATE_LOAD_NONE;
 	enum code code = pin_directory(name, made->directory, error);
 	if (code == CODE_OK)
@@ -139,6 +167,7 @@ enum code gate_open(struct gate **gate, const char *name, struct error *error)
 		gate_close(made);
 		return code;
 	}
+	mark_as_open(made);
 	*gate = made;
 	return CODE_OK;
 }
@@ -150,6 +179,8 @@ void gate_close(struct gate *gate)
 	if (gate->slots != NULL)
 		(void)munmap(gate->slots, page_bytes());
 	gate_unload(&gate->load);
+	if (gate->lock >= 0)
+		(void)close(gate->lock);
 	free(gate);
 }
 
@@ -392,13 +423,11 @@ enum { HASH_BYTES = 16, HASH_SHOWN = 4, ENDING_BYTES = HASH_SHOWN * 2 + 2 };
  * of an existing run directory. */
 static void ending_of(const char *run_dir, char ending[ENDING_BYTES])
 {
-	struct stat network = {.st_ino = 0};
 	char whole[PATH_MAX], key[PATH_MAX + 32];
 	uint8_t hash[HASH_BYTES];
 	if (realpath(run_dir, whole) != NULL)
 		run_dir = whole;
-	(void)stat("/proc/self/ns/net", &network);
-	int length = snprintf(key, sizeof key, "%s %ju", run_dir, (uintmax_t)network.st_ino);
+	int length = snprintf(key, sizeof key, "%s %ju", run_dir, network_id());
 	(void)crypto_generichash(
 	    hash, sizeof hash, (const uint8_t *)key,
 	    (unsigned long long)length < sizeof key ? (unsigned long long)length : sizeof key, NULL,
@@ -458,4 +487,49 @@ enum code gate_remove_others(const char *run_dir, const char *keep, unsigned *re
 	*removed = 0;
 	enum code code = pin_each_gate(ending, remove_one, &sweep, error);
 	return code == CODE_OK ? sweep.code : code;
+}
+
+struct unguarding {
+	const struct address *addresses;
+	size_t count;
+	unsigned removed;
+};
+
+/* Deletes the addresses from the map of the gate in `directory`. */
+static void unguard_in(const char *directory, struct unguarding *unguarding)
+{
+	char path[PIN_FILE_BYTES];
+	(void)snprintf(path, sizeof path, "%s/addresses", directory);
+	const int map = bpf_obj_get(path);
+	if (map < 0)
+		return;
+	for (size_t i = 0; i < unguarding->count; i++) {
+		const struct gate_key key = key_of(&unguarding->addresses[i]);
+		unguarding->removed += bpf_map_delete_elem(map, &key) == 0;
+	}
+	(void)close(map);
+}
+
+static enum code unguard_if_abandoned(void *context, const char *name, struct error *error)
+{
+	char directory[PIN_PATH_BYTES], path[PIN_FILE_BYTES];
+	if (pin_directory(name, directory, error) != CODE_OK)
+		return CODE_OK;
+	network_pin_path(directory, path);
+	if (access(path, F_OK) != 0)
+		return CODE_OK;
+	const int lock = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (lock < 0)
+		return CODE_OK;
+	if (flock(lock, LOCK_EX | LOCK_NB) == 0)
+		unguard_in(directory, context);
+	(void)close(lock);
+	return CODE_OK;
+}
+
+unsigned gate_unguard_abandoned(const struct address *addresses, size_t count)
+{
+	struct unguarding unguarding = {addresses, count, 0};
+	(void)pin_each_gate("", unguard_if_abandoned, &unguarding, &(struct error){0});
+	return unguarding.removed;
 }

@@ -7,6 +7,7 @@
 
 #include <check.h>
 #include <dirent.h>
+#include <fcntl.h>
 #include <grp.h>
 #include <linux/capability.h>
 #include <net/if.h>
@@ -81,6 +82,26 @@ START_TEST(what_the_present_configuration_lacks_is_let_go)
 	ck_assert(is_covered(&lab, "left0") && !is_covered(&lab, "right0"));
 	ck_assert(gate_fixture_answers_all(&lab, four) && gate_fixture_answers_none(&lab, six));
 	gate_fixture_end(&lab, gate);
+}
+END_TEST
+
+START_TEST(only_an_abandoned_gate_in_this_network_gives_up_an_address)
+{
+	struct gate_fixture lab;
+	struct gate *gate = gate_fixture_stand(&lab, _i);
+	const struct address address = gate_fixture_address(four).address;
+	const int home = open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC);
+	gate_fixture_close_now(gate);
+	ck_assert_uint_eq(gate_unguard_abandoned(&address, 1), 0);
+	gate_close(gate);
+	ck_assert_int_eq(unshare(CLONE_NEWNET), 0);
+	ck_assert_uint_eq(gate_unguard_abandoned(&address, 1), 0);
+	ck_assert_int_eq(setns(home, CLONE_NEWNET), 0);
+	(void)close(home);
+	ck_assert(gate_fixture_answers_none(&lab, four));
+	ck_assert_uint_ge(gate_unguard_abandoned(&address, 1), 1);
+	ck_assert(gate_fixture_answers_all(&lab, four) && gate_fixture_answers_none(&lab, six));
+	gate_fixture_end(&lab, gate_fixture_open(&lab));
 }
 END_TEST
 
@@ -424,6 +445,7 @@ int main(void)
 	    .loops = {{a_gate_outlives_its_process_and_is_found_again, GATELAB_WAYS},
 	              {the_next_life_takes_the_loaded_program_and_no_other_one, GATELAB_WAYS},
 	              {what_the_present_configuration_lacks_is_let_go, GATELAB_WAYS},
+	              {only_an_abandoned_gate_in_this_network_gives_up_an_address, 1},
 	              {an_address_moves_to_another_slot, GATELAB_WAYS},
 	              {removing_leaves_nothing, GATELAB_WAYS},
 	              {an_interface_that_comes_back_is_guarded_again, GATELAB_WAYS},
