@@ -42,6 +42,7 @@ struct cleanup {
 	unsigned done;                /* the number of things that were stopped */
 	struct host *host;            /* owned; NULL: no configuration was read */
 	struct error doubt;           /* why an expired entry was left alone; CODE_OK if none was */
+	struct error port; /* says that the member's port is in use; CODE_OK if it is not */
 };
 
 static void print_line(void *context, const char *line)
@@ -226,14 +227,9 @@ static enum code separate(const struct cleanup *cleanup, struct error *error)
 }
 
 /* Stops the resources. This works without a configuration, as the run records name everything that
- * was ever up. */
+ * was ever up. Call read_config first. */
 static enum code end_resources(struct cleanup *cleanup, struct span force_for, struct error *error)
 {
-	read_config(cleanup, force_for.ns > 0);
-	/* No daemon has run in this run directory, so a daemon with the port uses another one. */
-	if (!shared_memory_exists(cleanup->options->run_dir) && cleanup->host != NULL &&
-	    exclusion_check_ports(&cleanup->host->config, error) != CODE_OK)
-		return error_wrap(error, "a daemon may be running with another --run-dir");
 	if (separate(cleanup, error) != CODE_OK)
 		return error->code;
 	struct config *none = calloc(1, sizeof *none);
@@ -244,6 +240,7 @@ static enum code end_resources(struct cleanup *cleanup, struct span force_for, s
 	    .run_dir = cleanup->options->run_dir,
 	    .memory = cleanup->memory,
 	    .force_for = force_for,
+	    .is_recorded_only = cleanup->port.code != CODE_OK,
 	    .report = print_line,
 	    .context = cleanup,
 	};
@@ -254,9 +251,18 @@ static enum code end_resources(struct cleanup *cleanup, struct span force_for, s
 
 static enum code end_all(struct cleanup *cleanup, struct error *error)
 {
-	enum code code = end_worker(cleanup, error);
-	if (code == CODE_OK)
-		code = end_resources(cleanup, (struct span){0}, error);
+	if (end_worker(cleanup, error) != CODE_OK)
+		return error->code;
+	read_config(cleanup, false);
+	/* This run directory has no daemon any more, so a daemon with the port uses another one. */
+	if (cleanup->host != NULL)
+		(void)exclusion_await_ports(&cleanup->host->config, &cleanup->port);
+	enum code code = end_resources(cleanup, (struct span){0}, error);
+	if (code == CODE_OK && cleanup->port.code != CODE_OK)
+		return error_set(error, cleanup->port.code,
+		                 "%s, perhaps by a daemon with another --run-dir, so only what is "
+		                 "recorded in %s was stopped. Stop that process and try again",
+		                 cleanup->port.text, cleanup->options->run_dir);
 	if (code == CODE_OK && cleanup->memory != NULL)
 		shared_memory_release(cleanup->memory);
 	/* The gate is removed last: until then it silences whatever could not be stopped. */
@@ -308,8 +314,10 @@ enum exit_code cleanup_for_guard(const struct options *options)
 	struct cleanup cleanup = {.options = options};
 	struct error error;
 	enum code code = shared_memory_find(&cleanup.memory, options->run_dir, &error);
-	if (code == CODE_OK)
+	if (code == CODE_OK) {
+		read_config(&cleanup, true);
 		code = end_resources(&cleanup, span_ms(FORCE_MS), &error);
+	}
 	return finish(&cleanup, code, &error);
 }
 

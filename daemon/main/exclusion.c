@@ -18,7 +18,7 @@
  * the lock and the port for a moment. */
 enum { WAIT_MS = 3000, PAUSE_MS = 50 };
 
-enum code exclusion_check_ports(const struct config *config, struct error *error)
+static enum code check_ports(const struct config *config, struct error *error)
 {
 	const struct config_member *self = &config->members[config->setup.self];
 	struct error why;
@@ -27,6 +27,17 @@ enum code exclusion_check_ports(const struct config *config, struct error *error
 		if (platform_check_port(config_local_address(self, i), self->port, &why) ==
 		    CODE_EXISTS)
 			return error_set(error, CODE_EXISTS, "%s", why.text);
+	return CODE_OK;
+}
+
+enum code exclusion_await_ports(const struct config *config, struct error *error)
+{
+	const struct instant end = wait_deadline(span_ms(WAIT_MS));
+	struct error why;
+
+	while (check_ports(config, &why) != CODE_OK)
+		if (!wait_again(end, PAUSE_MS))
+			return error_set(error, why.code, "%s", why.text);
 	return CODE_OK;
 }
 
@@ -72,17 +83,35 @@ static bool may_continue_daemon(const char *run_dir)
 	return is_so;
 }
 
+static enum code already_runs(struct error *error)
+{
+	return error_wrap(error, "failoverd is already running");
+}
+
+enum code exclusion_await_exit(const char *run_dir, struct error *error)
+{
+	const struct instant end = wait_deadline(span_ms(WAIT_MS));
+	char path[FILE_PATH_BYTES];
+
+	if (file_path(path, run_dir, "lock", error) != CODE_OK)
+		return CODE_OK;
+	while (platform_check_lock(path, error) == CODE_EXISTS)
+		if (!wait_again(end, PAUSE_MS))
+			return already_runs(error);
+	return CODE_OK;
+}
+
 static enum code try_lock(const char *run_dir, const struct config *config, struct error *error)
 {
 	char path[FILE_PATH_BYTES];
 	enum code code = CODE_OK;
 
 	if (config != NULL && !may_continue_daemon(run_dir))
-		code = exclusion_check_ports(config, error);
+		code = check_ports(config, error);
 	if (code == CODE_OK)
 		code = file_path(path, run_dir, "lock", error);
 	if (code == CODE_OK && (code = platform_lock(path, error)) == CODE_EXISTS)
-		(void)error_wrap(error, "failoverd is already running");
+		(void)already_runs(error);
 	return code;
 }
 

@@ -10,8 +10,14 @@
 #include "config/config.h"
 #include "proto/base/error.h"
 
-/* Returns CODE_EXISTS if a UDP port of this member is in use, and CODE_OK in all other cases. */
-enum code exclusion_check_ports(const struct config *config, struct error *error);
+/* Waits for up to three seconds until the UDP ports of this member are free, since a daemon may be
+ * exiting. Returns CODE_EXISTS if a port is still in use, and CODE_OK in all other cases. */
+enum code exclusion_await_ports(const struct config *config, struct error *error);
+
+/* Waits for up to three seconds until no guard has the lock in `run_dir`. Returns CODE_EXISTS if a
+ * guard still has it, and CODE_OK in all other cases. Call this before exclusion_worker_lives,
+ * which would take the worker of an exiting daemon for a worker to continue with. */
+enum code exclusion_await_exit(const char *run_dir, struct error *error);
 
 /* Takes the guard's lock in `run_dir` for as long as this process lives. Returns CODE_EXISTS if
  * another daemon has the lock or the port; blocks for up to three seconds first, since that daemon

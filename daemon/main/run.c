@@ -167,6 +167,14 @@ static void keep_configuration(const struct options *options, const struct choic
 	shared_memory_close(memory);
 }
 
+static enum exit_code refuse_start(const struct error *error)
+{
+	const enum exit_code result = fail(error);
+
+	platform_report_failed_start();
+	return result;
+}
+
 /* Runs the guard. A configuration that a worker would refuse is refused before any worker
  * starts. */
 static enum exit_code run_guard(struct host *host, const struct options *options,
@@ -189,11 +197,8 @@ static enum exit_code run_guard(struct host *host, const struct options *options
 	if (code == CODE_OK)
 		code = exclusion_lock(options->run_dir, config, &error);
 	if (code != CODE_OK) {
-		const enum exit_code result = fail(&error);
-
 		host_close(host);
-		platform_report_failed_start();
-		return result;
+		return refuse_start(&error);
 	}
 	if (choice->is_file)
 		keep_configuration(options, choice);
@@ -231,6 +236,7 @@ static enum exit_code run(const struct options *options)
 	bool is_worker;
 	struct choice choice = {0};
 	struct options quiet = *options;
+	struct error error;
 	enum exit_code result;
 
 	add_words(&words, "--log-level", option_text(options, &option_log_level));
@@ -241,6 +247,8 @@ static enum exit_code run(const struct options *options)
 		guard_channel_close(settings.guard);
 		return result;
 	}
+	if (!is_worker && exclusion_await_exit(options->run_dir, &error) != CODE_OK)
+		return refuse_start(&error);
 	/* The guard has printed the warnings. */
 	quiet.only_errors = is_worker;
 	const bool is_start = !is_worker && !exclusion_worker_lives(options->run_dir);

@@ -88,7 +88,7 @@ enum right {
  * find out. */
 enum code platform_check_right(int64_t pid, enum right right, struct error *error);
 /* Checks whether a UDP port can be bound. Returns CODE_EXISTS if the port is in use, and
- * CODE_NOT_FOUND if the address is not on this host. */
+ * otherwise CODE_NOT_FOUND if the address is not on this host. */
 enum code platform_check_port(const struct address *address, uint16_t port, struct error *error);
 /* Checks a secret file. Returns CODE_NOT_FOUND if it is missing, and CODE_DENIED if others may read
  * or replace it. This is for advice only: platform_secret_read checks the file that it has

@@ -22,6 +22,9 @@ struct cleanup_options {
 	/* If this is not NULL, an orphan whose role is missing from the configuration is not a
 	 * failure. The last such orphan is described here, with the remedy. Requires `adopted`. */
 	struct error *unadopted;
+	/* Leaves the configured addresses and routes that have no run record, because a daemon
+	 * with another run directory may own them. */
+	bool is_recorded_only;
 	/* receives one line for each orphan that was stopped */
 	void (*report)(void *context, const char *line);
 	void *context;

@@ -2,7 +2,10 @@
 """What a daemon finds and cannot stop, or an edit drops and cannot stop, is a problem in status
 until it is down or cleared. It holds up neither the daemon nor any other role."""
 
+import ctypes
+import os
 import re
+import select
 import shutil
 import signal
 
@@ -358,3 +361,57 @@ def test_the_gate_of_a_trial_with_another_run_directory_silences_no_later_daemon
     cluster.write_configuration()
     cluster.boot()
     cluster.probe("web").wait_owner("alpha", after=boottime())
+
+
+def test_a_cleanup_of_a_used_run_directory_leaves_the_running_daemons_address(make):
+    cluster = make(timing="lan", roles=[Role("web", "10.77.0.100/24")])
+    other, alpha = try_another_run_directory(cluster), cluster.members["alpha"]
+    cluster.boot()
+    files = [*alpha.options("config", "key", "state-dir"), "--run-dir", other]
+    code, text = alpha.host.run([alpha.binary, "cleanup", *files])
+    assert code == 1 and "is in use by another process" in text, text
+    assert "10.77.0.100" not in text, text
+
+
+def test_a_second_daemon_is_refused_while_the_members_own_address_is_missing(make):
+    cluster = make(timing="lan", roles=[Role("web", "10.77.0.100/24")]).boot()
+    beta, own = cluster.members["beta"], cluster.switch.ports["beta"][0].ipv4
+    beta.host.ip(f"address del {own}/24 dev eth0")
+    files = [*beta.options("config", "key", "state-dir"), "--run-dir", beta.directory / "other"]
+    code, text = beta.host.run([beta.binary, "run", *files])
+    assert code == 1 and "is in use by another process" in text and "gate" not in text, text
+    assert f"{own} is not an address of this host" in cluster.command("beta", "check")[1]
+    beta.host.ip(f"address add {own}/24 dev eth0")
+    cluster.settle()
+
+
+def test_a_cleanup_stops_recorded_processes_although_another_program_has_the_port(scene):
+    cluster = scene.boot(Role("web", nodes=["alpha"], resources={"app": scene.process("app")}))
+    alpha = cluster.members["alpha"]
+    alpha.daemon.kill_both()
+    (alpha.directory / "run/memory").unlink()
+    bind = "import signal, socket; s = socket.socket(type=socket.SOCK_DGRAM); s.bind(('', 7360))"
+    command = ["/usr/bin/python3", "-uc", f"{bind}; print('bound'); signal.pause()"]
+    alpha.host.start("another program", command).wait_line("bound")
+    code, text = alpha.host.run([alpha.binary, "cleanup", *alpha.options()])
+    assert re.search(r"resource app: an earlier daemon left process \d+: killed", text), text
+    assert code == 1 and "is in use by another process" in text, text
+
+
+def test_a_start_that_waits_for_an_exiting_daemon_applies_an_edit(scene):
+    web = Role("web", nodes=["alpha"], resources={"app": scene.process("app")})
+    cluster = scene.boot(web)
+    alpha = cluster.members["alpha"]
+    web.resources["app"] = scene.process("app", 2)
+    cluster.write_configuration("alpha")
+    scene.hold("app")
+    alpha.daemon.is_expected_to_end = alpha.daemon.program.is_expected_to_end = True
+    os.kill(alpha.daemon.guard, signal.SIGTERM)
+    scene.wait("alpha app TERM 1")
+    libc, lock, in_close = ctypes.CDLL(None), alpha.directory / "run/lock", 0x18
+    with open(libc.inotify_init1(os.O_CLOEXEC), "rb") as attempts:
+        assert libc.inotify_add_watch(attempts.fileno(), bytes(lock), in_close) >= 0
+        cluster.start("alpha")
+        assert select.select([attempts], [], [], 30)[0], "the new guard has not tried the lock"
+    scene.let_go("app")
+    scene.wait("alpha app start 2")

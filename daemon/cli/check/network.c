@@ -464,8 +464,10 @@ void check_port(struct check *check)
 
 	for (uint8_t i = 0; i < self->address_count; i++) {
 		const struct address *local = config_local_address(self, i);
-		enum code code = platform_check_port(local, self->port, &error);
+		enum code code = platform_check_address(local, &error);
 
+		if (code == CODE_OK)
+			code = platform_check_port(local, self->port, &error);
 		if (code == CODE_OK || (code == CODE_EXISTS && check->guard != 0))
 			check_ok(check, "address", "%s%s%s",
 			         address_string(&self->addresses[i]).text,

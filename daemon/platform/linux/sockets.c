@@ -265,6 +265,9 @@ int port_bind(int fd, const struct address *address, uint16_t port)
 	const int reason = bind(fd, (const struct sockaddr *)&at, length) == 0 ? 0 : errno;
 	struct stat unit;
 
+	/* A daemon keeps its socket while the address is missing from the host. */
+	if (reason == EADDRNOTAVAIL && is_bound(address, port))
+		return EADDRINUSE;
 	if (reason != EADDRINUSE || stat(UNIT_DIRECTORY, &unit) != 0 || is_bound(address, port))
 		return reason;
 	if (unit.st_uid != geteuid() && fchown(fd, unit.st_uid, (gid_t)-1) != 0)

@@ -522,7 +522,7 @@ enum code cleanup_run(const struct cleanup_options *asked, struct error *error)
 	/* Note the addresses that will be adopted. Errors are ignored here: a damaged record is
 	 * reported below, when the other addresses are gone. */
 	(void)run_records_read(asked->run_dir, note_address, &cleaning, &(struct error){0});
-	if (code == CODE_OK)
+	if (code == CODE_OK && !asked->is_recorded_only)
 		code = sweep(&cleaning, error);
 	/* Resources that run everywhere are stopped last. A forced cleanup, which only serves other
 	 * nodes, skips them. */

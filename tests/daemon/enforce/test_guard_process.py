@@ -240,10 +240,10 @@ def test_a_second_guard_is_refused_while_one_lives(alpha):
 def test_a_guard_waits_for_the_lock_of_one_that_is_exiting(alpha):
     """Windows can start the service again before the process of its last run has exited."""
     alpha.kill()
-    libc, path, in_close_write = ctypes.CDLL(None), alpha.path / "run/lock", 8
+    libc, path, in_close = ctypes.CDLL(None), alpha.path / "run/lock", 0x18
     with open(libc.inotify_init1(os.O_CLOEXEC), "rb") as attempts, path.open("r+") as lock:
         fcntl.lockf(lock, fcntl.LOCK_EX)
-        assert libc.inotify_add_watch(attempts.fileno(), bytes(path), in_close_write) >= 0
+        assert libc.inotify_add_watch(attempts.fileno(), bytes(path), in_close) >= 0
         alpha.start()
         assert select.select([attempts], [], [], PATIENCE)[0], "the guard has not tried the lock"
     alpha.ready()
