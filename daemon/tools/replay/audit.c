@@ -315,6 +315,14 @@ static void track_lease(struct inspection *inspection, struct audit_role *role, 
 		reign->until_ns = reign->ungated_until_ns;
 }
 
+/* Returns the last command for the role that the player's member knows of. */
+static struct record record_of(const struct player *player, const struct audit_role *role)
+{
+	const uint8_t r = setup_role_of(&player->setup, role->id);
+
+	return r < player->setup.role_count ? player->member.roles[r].record : (struct record){0};
+}
+
 static void started(struct inspection *inspection, struct audit_role *role, uint64_t epoch)
 {
 	struct audit_reign *reign = &role->reigns[inspection->member];
@@ -328,6 +336,11 @@ static void started(struct inspection *inspection, struct audit_role *role, uint
 			continue;
 		note_rival(other, inspection->member, epoch, inspection->now_ns);
 	}
+	/* A later command may be missing from the recordings: a worker that is killed, or a host
+	 * that loses power, loses the end of its recording. */
+	const struct record last = record_of(inspection->player, role);
+	if (last.counter > role->stop_counter && last.wanted != WANTED_STOPPED)
+		role->is_stopped = false;
 	if (role->is_stopped)
 		violated(inspection,
 		         "a command was lost: role %s starts on %s after an operator stopped it",
@@ -429,6 +442,7 @@ static void answered(struct inspection *inspection, uint64_t handle, enum verdic
 			continue;
 		while (role->id != request->role)
 			role++;
+		role->stop_counter = record_of(inspection->player, role).counter;
 		role->is_stopped = role->start_typed_ns == 0 ||
 		                   inspection->now_ns - role->start_typed_ns > CONTESTED_NS;
 	}

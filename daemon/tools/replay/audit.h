@@ -65,7 +65,8 @@ struct audit_role {
 	uint64_t owner;                         /* the id of the member that acquired `epoch` */
 	struct audit_reign reigns[MEMBERS_MAX]; /* indexed like audit.members */
 	int64_t start_typed_ns;                 /* when `start` was last typed; 0 if never */
-	bool is_stopped; /* a command stopped the role, and no start was typed since */
+	bool is_stopped;       /* a command stopped the role, and no start was typed since */
+	uint32_t stop_counter; /* the role's record.counter when that stop was acknowledged */
 };
 
 struct audit_request {

@@ -148,6 +148,27 @@ START_TEST(a_command_with_the_handle_of_an_old_stop_stops_nothing)
 }
 END_TEST
 
+/* A worker that is killed loses the end of its recording, and with it a `start`. In the second
+ * round there was no such command, so the stop was lost. */
+START_TEST(a_stop_binds_until_a_later_command_even_if_that_was_not_recorded)
+{
+	struct scene *scene = owned();
+	struct player *alpha = &scene->players[ALPHA];
+	const bool was_started = _i == 0;
+
+	scene->players[BETA].member.roles[0].record =
+	    (struct record){.counter = 4, .wanted = WANTED_STOPPED};
+	command(scene, START_MS, REQUEST_STOP, 1);
+	alpha->member.roles[0].record =
+	    (struct record){.counter = was_started ? 5 : 3, .wanted = WANTED_STARTED};
+	alpha->effects.count = 1;
+	alpha->effects.items[0] = (struct effect){.kind = EFFECT_START, .as.resources.epoch = 2};
+	ck_assert_int_eq(step(scene, ALPHA, END_MS, EVENT_DEADLINE), was_started);
+	ck_assert(was_started || strstr(scene->audit.violation, "a command was lost") != NULL);
+	free(scene);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -159,7 +180,8 @@ int main(void)
 	};
 	const struct suite suite = {
 	    .name = "audit",
-	    .loops = {{but_not_once_it_is_released_or_its_release_is_over, 2}},
+	    .loops = {{but_not_once_it_is_released_or_its_release_is_over, 2},
+	              {a_stop_binds_until_a_later_command_even_if_that_was_not_recorded, 2}},
 	};
 	return suite_run(&suite, tests);
 }
