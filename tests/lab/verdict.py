@@ -26,7 +26,7 @@ def keep_report(item, report, clusters):
     directory.mkdir(parents=True, exist_ok=True)
     file = directory / f"{item.name.replace('/', '-')}.txt"
     text = "\n".join(cluster.report() for cluster in clusters)
-    file.write_text(text)
+    file.write_text(f"== failure\n{report.longreprtext}\n\n{text}")
     if crashes := base.crashes(text):
         report.sections.append(("crashes", "\n".join(crashes)))
     report.sections.append(("everything the machines said", str(file)))

@@ -69,6 +69,12 @@ enum code gate_remove_others(const char *run_dir, const char *keep, unsigned *re
 	return CODE_OK;
 }
 
+unsigned gate_unguard_abandoned(const struct address *addresses, size_t count)
+{
+	(void)addresses, (void)count;
+	return 0;
+}
+
 enum code gate_open(struct gate **gate, const char *name, struct error *error)
 {
 	(void)name, (void)error;
