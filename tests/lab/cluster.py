@@ -340,7 +340,19 @@ class Cluster(Faults, base.Cluster):
             if role.vip:
                 self.probe(role.name).wait_owner(self.owner(role.name), WAIT)
         self.settle()
+        self.wait_for(lambda: not self._outdated_links(), self._outdated_links)
         return self
+
+    def _outdated_links(self):
+        """An owner that won before the last voter stopped abstaining lists that voter only in its
+        next heartbeat. Until then, the other members take the link between the two for broken."""
+        return [
+            risk
+            for name in self.running()
+            if (status := self.status(name))
+            for risk in status.json["risks"]
+            if "does not receive the heartbeats of" in risk
+        ]
 
     def wait_up_on_best(self, role, best):
         """Moves it there if that one was late; the owner refuses until it may vote."""

@@ -79,7 +79,8 @@ def test_the_whole_cluster_comes_back_after_a_power_cut(make):
 def test_status_tells_by_its_exit_code(make):
     cluster = make(roles=[Role("web", VIP)]).boot()
     for name in cluster.members:
-        assert cluster.command(name, "status")[0] == 0
+        code, out, _ = cluster.command(name, "status")
+        assert code == 0, out
 
     cluster.power_off("w1")
     cluster.power_off("alpha")
