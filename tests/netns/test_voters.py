@@ -45,6 +45,8 @@ class Client:
     not time: a test machine that stands still delays them, but loses none."""
 
     def __init__(self, cluster):
+        # A prober that begins before the role is up loses the queries that overflow its ARP queue.
+        cluster.wait_up("web")
         self.cluster, self.prober = cluster, cluster.probe("web")
         self.seen = self.look()
         self.since = self.began = boottime()
