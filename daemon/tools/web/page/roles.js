@@ -33,7 +33,8 @@ function roleState(role) {
 		return ["bad", "Owner unknown"];
 	if (role.planned)
 		return ["info", PLANNED[role.planned] + (role.planned === "move" ? "" : place)];
-	if (!role.owner)
+	// A node acquires a stopped role for a moment to record a command, and starts nothing.
+	if (!role.owner || (role.phase === "down" && stoppedRoleOf(role)))
 		return ownerlessState(role);
 	const [tone, text] = PHASES[role.phase] || ["warn", role.phase];
 	if (role.maintenance_ms !== null)
