@@ -42,7 +42,12 @@ class Terminal:
         )
         return self
 
-    def __exit__(self, *_):
+    def __exit__(self, failure, *_):
+        if failure:
+            # pytest shows this output with the failure.
+            subprocess.run(
+                [*self.tmux, "capture-pane", "-p"], check=False, timeout=20, env=self.environment
+            )
         subprocess.run([*self.tmux, "kill-server"], check=False, timeout=20, env=self.environment)
 
     def run(self, *words):
