@@ -13,6 +13,7 @@ Authority.issue returns. A machine trusts it after running the words of Authorit
 import contextlib
 import hashlib
 import http.server
+import re
 import socket
 import ssl
 import struct
@@ -33,6 +34,19 @@ def openssl(*words):
 def der_of(path):
     """The first certificate of a PEM file."""
     return openssl("x509", "-in", path, "-outform", "DER")
+
+
+def sign(path, *words):
+    """Writes the certificate that this openssl command makes, with a signature that wine can read.
+
+    Wine 8 rejects an ECDSA signature if one of its two numbers begins with a zero byte, as in one
+    valid certificate of 128. Each signing draws new numbers."""
+    while True:
+        openssl(*words, "-out", path)
+        offset = openssl("asn1parse", "-in", path).splitlines()[-1].split(b":")[0].strip()
+        numbers = openssl("asn1parse", "-in", path, "-strparse", offset.decode())
+        if len(re.findall(rb":[0-9A-F]{64}$", numbers, re.M)) == 2:
+            return
 
 
 def thumbprint(der):
@@ -59,7 +73,7 @@ class Authority:
         self.directory = Path(directory)
         self.path, self.key = self.directory / f"{name}.pem", self.directory / f"{name}.key"
         new = ["-newkey", *EC, "-nodes", "-keyout", self.key]
-        openssl("req", "-x509", *new, "-subj", f"/CN={name}", "-out", self.path)
+        sign(self.path, "req", "-x509", *new, "-subj", f"/CN={name}")
 
     def trust_command(self):
         return store_command(der_of(self.path), "Root")
@@ -75,8 +89,8 @@ class Authority:
         new = ["-newkey", *kind, "-nodes", "-keyout", key]
         openssl("req", "-new", *new, "-subj", subject or f"/CN={name}", "-out", request)
         signer = ["-CA", self.path, "-CAkey", self.key, "-extfile", extensions]
-        text = openssl("x509", "-req", "-in", request, *signer, "-days", days)
-        made.write_bytes(text + key.read_bytes())
+        sign(made, "x509", "-req", "-in", request, *signer, "-days", days)
+        made.write_bytes(made.read_bytes() + key.read_bytes())
         return made
 
 

@@ -1,0 +1,56 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# Guess: CryptVerifyCertificateSignatureEx accepts every certificate that OpenSSL has signed
+# correctly with a P-256 key.
+# Behaviour: an ECDSA signature consists of two numbers, and DER omits their leading zero bytes. Wine
+# rejects the signature if one number is shorter than 32 bytes, which is so for about one
+# certificate in 128. A TLS test that makes new certificates for each run therefore fails rarely.
+# Seen 2027-01-05 with wine 8.0~repack-4 and gcc-mingw-w64-x86-64 12.2.0-14+25.2 of Debian 12:
+#   full: openssl OK, wine 1
+#   short: openssl OK, wine 0
+set -eu
+
+{ command -v wine && command -v x86_64-w64-mingw32-gcc && command -v openssl; } >/dev/null ||
+	apt-get install -y -qq --no-install-recommends wine=8.0~repack-4 wine64=8.0~repack-4 \
+		gcc-mingw-w64-x86-64=12.2.0-14+25.2 openssl >/dev/null
+
+work=$(mktemp -d)
+export WINEPREFIX="$work/prefix" WINEARCH=win64 WINEDEBUG=-all WINEDLLOVERRIDES='mscoree,mshtml='
+unset DISPLAY
+trap 'wineserver -k >/dev/null 2>&1 || true; rm -rf "$work"' EXIT
+
+cat >"$work/try.c" <<'TXT'
+#include <windows.h>
+
+#include <stdio.h>
+#include <wincrypt.h>
+
+int main(int count, char **words)
+{
+	BYTE der[4096];
+	const DWORD size = (DWORD)fread(der, 1, sizeof der, fopen(words[count - 1], "rb"));
+	void *own = (void *)CertCreateCertificateContext(X509_ASN_ENCODING, der, size);
+	printf("%d", CryptVerifyCertificateSignatureEx(0, X509_ASN_ENCODING,
+	                                               CRYPT_VERIFY_CERT_SIGN_SUBJECT_CERT, own,
+	                                               CRYPT_VERIFY_CERT_SIGN_ISSUER_CERT, own, 0, NULL));
+	return 0;
+}
+TXT
+cd "$work"
+x86_64-w64-mingw32-gcc -o try.exe try.c -lcrypt32
+wineboot --init </dev/null >/dev/null 2>&1
+
+openssl genpkey -algorithm ec -pkeyopt ec_paramgen_curve:P-256 -out key
+until [ -f full ] && [ -f short ]; do
+	openssl req -x509 -key key -subj /CN=example -out made
+	offset=$(openssl asn1parse -in made | tail -n 1 | cut -d : -f 1)
+	long=$(openssl asn1parse -in made -strparse $((offset)) | grep -cE ':[0-9A-F]{64}$' || true)
+	if [ "$long" = 2 ]; then mv made full; else mv made short; fi
+done
+for kind in full short; do
+	openssl x509 -in $kind -outform DER -out der
+	verdict=$(openssl verify -check_ss_sig -CAfile $kind $kind | cut -d ' ' -f 2)
+	echo "$kind: openssl $verdict, wine $(wine try.exe der </dev/null 2>/dev/null)"
+done | tee said
+grep -qx 'full: openssl OK, wine 1' said
+grep -qx 'short: openssl OK, wine 0' said
