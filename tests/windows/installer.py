@@ -15,6 +15,7 @@ import time
 import urllib.request
 import uuid
 from pathlib import Path
+from unittest import mock
 
 from service import NOT_RUNNING, PATIENCE_S, copy_to_drive, free_port, prepare, run, run_json
 
@@ -99,6 +100,12 @@ def msiexec(verb, package, *properties, expected=0):
     except AssertionError as problem:
         raise AssertionError(log.read_text(errors="replace").split("Property(")[0]) from problem
     return log.read_text(errors="replace")
+
+
+def uninstall_beside_a_slow_scanner(package, *properties):
+    """The scanner still has the files of `cleanup` open when the installer deletes them."""
+    with mock.patch.dict(os.environ, LAB_SCAN_MS="2000"):
+        return msiexec("/x", package, *properties)
 
 
 def services():
@@ -326,7 +333,7 @@ def a_former_member_starts_and_is_purged():
     assert f"add {WEB_RULE}" not in msiexec("/i", "first")
     assert "RUNNING" in run("sc", "query", "failoverd")
     assert "STOPPED" in run("sc", "query", "failoverd-web")
-    msiexec("/x", "first", "PURGE=1")
+    uninstall_beside_a_slow_scanner("first", "PURGE=1")
     nothing_is_installed()
     assert not PLACE.exists()
 
@@ -355,16 +362,12 @@ def main(actor, *command):
         until(lambda: ": healthy" in run(PROGRAM, "status", expected=None))
         upgrades(dashboard)
         assert read_path() == path + ";C:\\Program Files\\failoverd\\"
-        log = msiexec("/x", "newer")
+        log = uninstall_beside_a_slow_scanner("newer")
         assert f"delete {RULE}" in log and f"delete {WEB_RULE}" in log
         nothing_is_installed()
         assert read_path() == path
-        assert {file.name for file in PLACE.iterdir()} == {
-            "failoverd.ini",
-            "failoverd.ini.applied",
-            "node.key",
-            "state",
-        }
+        left = {file.name for file in PLACE.iterdir()}
+        assert left == {"failoverd.ini", "failoverd.ini.applied", "node.key", "state"}, left
         a_former_member_starts_and_is_purged()
         assert read_path() == path
     except AssertionError:

@@ -27,6 +27,8 @@ enum {
 	STOP_MS = 30000,
 	RESTART_MS = 5000,
 	HANDOVER_MS = 600000,
+	REMOVE_MS = 10000,
+	REMOVE_PAUSE_MS = 100,
 	OLD_FILES_MAX = 100,
 };
 
@@ -142,37 +144,52 @@ static bool exists(const char *path)
 	return GetFileAttributesW(wide("%s", path).text) != INVALID_FILE_ATTRIBUTES;
 }
 
-/* Removes the entries that match the pattern, recursively and without following links. Returns
- * false if something remains. */
-static bool remove_all(const wchar_t *directory, const wchar_t *pattern)
+/* Tries once to remove the entries that match the pattern, recursively and without following links.
+ * Returns false if there was no such entry. */
+static bool remove_once(const wchar_t *directory, const wchar_t *pattern)
 {
 	wchar_t path[TEXT_PATH_UNITS];
 	WIN32_FIND_DATAW entry;
-	bool is_gone = true;
+	bool has_entry = false;
 	if (wcslen(directory) + MAX_PATH + 2 > TEXT_PATH_UNITS)
-		return false;
+		return true;
 	(void)text_format(path, TEXT_PATH_UNITS, L"%ls\\%ls", directory, pattern);
 	HANDLE listing = FindFirstFileW(path, &entry);
 	if (listing == INVALID_HANDLE_VALUE)
-		return true;
+		return false;
 	do {
 		const bool is_directory = (entry.dwFileAttributes & FILE_ATTRIBUTE_DIRECTORY) != 0;
 		if (wcscmp(entry.cFileName, L".") == 0 || wcscmp(entry.cFileName, L"..") == 0)
 			continue;
 		(void)text_format(path, TEXT_PATH_UNITS, L"%ls\\%ls", directory, entry.cFileName);
 		if (is_directory && (entry.dwFileAttributes & FILE_ATTRIBUTE_REPARSE_POINT) == 0)
-			(void)remove_all(path, L"*");
-		is_gone = (is_directory ? RemoveDirectoryW(path) : DeleteFileW(path)) && is_gone;
+			(void)remove_once(path, L"*");
+		(void)(is_directory ? RemoveDirectoryW(path) : DeleteFileW(path));
+		has_entry = true;
 	} while (FindNextFileW(listing, &entry));
 	FindClose(listing);
-	return is_gone;
+	return has_entry;
+}
+
+/* Removes the entries that match the pattern, and waits up to REMOVE_MS until they are gone: a
+ * deleted file stays in its directory for as long as a virus scanner has it open (Microsoft,
+ * "DeleteFileW"). Returns false if something remains. */
+static bool remove_all(const wchar_t *directory, const wchar_t *pattern)
+{
+	const ULONGLONG end = GetTickCount64() + REMOVE_MS;
+	while (remove_once(directory, pattern)) {
+		if (GetTickCount64() >= end)
+			return false;
+		Sleep(REMOVE_PAUSE_MS);
+	}
+	return true;
 }
 
 /* Removes old program files. The file of a running guard stays, because scheduling its deletion for
  * the next boot would mark the host as needing a restart. */
 static bool remove_old(struct setup *setup)
 {
-	(void)remove_all(wide("%s.", setup->directory).text, L"failoverd*.exe.*.old");
+	(void)remove_once(wide("%s.", setup->directory).text, L"failoverd*.exe.*.old");
 	return true;
 }
 
