@@ -6,6 +6,7 @@
  */
 #include "daemon/platform/windows/service_main.h"
 
+#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -23,7 +24,8 @@ enum {
 
 struct manager {
 	HANDLE asked; /* borrowed */
-	HANDLE answered;
+	HANDLE answered; /* set after `has_answered` */
+	atomic_bool has_answered;
 	HANDLE thread;
 	SERVICE_STATUS_HANDLE handle; /* NULL if this process is not a service */
 	SERVICE_STATUS status;        /* used by the service's thread */
@@ -84,6 +86,13 @@ static void report_until_stopped(struct manager *manager)
 	}
 }
 
+/* Tells connect_to_manager that it is now known whether this process is a service. */
+static void answer(struct manager *manager)
+{
+	manager->has_answered = true;
+	(void)SetEvent(manager->answered);
+}
+
 static void WINAPI serve(DWORD count, LPWSTR *words)
 {
 	struct manager *manager = the_manager;
@@ -92,11 +101,11 @@ static void WINAPI serve(DWORD count, LPWSTR *words)
 	manager->handle = RegisterServiceCtrlHandlerExW(L"failoverd", on_control, manager);
 	if (manager->handle == NULL) {
 		manager->failure = GetLastError();
-		(void)SetEvent(manager->answered);
+		answer(manager);
 		return;
 	}
 	(void)report(manager, SERVICE_START_PENDING);
-	(void)SetEvent(manager->answered);
+	answer(manager);
 	report_until_stopped(manager);
 	(void)SetEvent(manager->stopped);
 }
@@ -110,7 +119,7 @@ static DWORD WINAPI dispatch(void *context)
 	const SERVICE_TABLE_ENTRYW table[] = {{name, serve}, {NULL, NULL}};
 	if (!StartServiceCtrlDispatcherW(table))
 		manager->failure = GetLastError();
-	(void)SetEvent(manager->answered);
+	answer(manager);
 	return 0;
 }
 
@@ -165,9 +174,13 @@ static DWORD connect_to_manager(struct manager *made)
 	if ((made->answered = CreateEventW(NULL, TRUE, FALSE, NULL)) == NULL ||
 	    (made->state_due = CreateEventW(NULL, FALSE, FALSE, NULL)) == NULL ||
 	    (made->stopped = CreateEventW(NULL, TRUE, FALSE, NULL)) == NULL ||
-	    (made->thread = CreateThread(NULL, 0, dispatch, made, 0, NULL)) == NULL ||
-	    WaitForSingleObject(made->answered, INFINITE) != WAIT_OBJECT_0)
+	    (made->thread = CreateThread(NULL, 0, dispatch, made, 0, NULL)) == NULL)
 		return GetLastError();
+	/* A failed wait is no reason to exit: the dispatcher may already have reported the start,
+	 * and nobody would report the stop. */
+	while (!made->has_answered)
+		if (WaitForSingleObject(made->answered, INFINITE) == WAIT_FAILED)
+			Sleep(REPORT_AGAIN_MS);
 	return made->failure;
 }
 

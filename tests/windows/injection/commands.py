@@ -203,7 +203,7 @@ def daemon(sweeper):
         "service",
         start_and_stop,
         lambda result: result.code in (DONE, FAILED),
-        lambda: "STOPPED" in state_of("failoverd") or sweeper.run("service", "stop"),
+        lambda: "STOPPED" in state_of("failoverd") or sweeper.must("service", "stop"),
         only=r"service_main\.c|host_log\.c|installation\.c",
     )
 
