@@ -247,18 +247,22 @@ def cleanup(sweeper):
 def share(sweeper):
     """`witness init` runs itself again as a service. stores.py covers the files on the share."""
 
-    def empty():
-        shutil.rmtree(directory, ignore_errors=True)
-        directory.mkdir(parents=True)
+    def add_share():
+        """Each case has its own share: the service of a command that failed may still write."""
+        shares.append(server / f"failing{len(shares)}")
+        shutil.rmtree(shares[-1], ignore_errors=True)
+        shares[-1].mkdir(parents=True)
 
-    directory = DRIVE.parent / "dosdevices/unc/nas/failing"
+    def act():
+        return sweeper.run("witness", "init", rf"\\nas\{shares[-1].name}", *login)
+
+    server, shares = DRIVE.parent / "dosdevices/unc/nas", []
     prepare(sweeper.program)
     (PLACE / "password").touch(0o600)
     (PLACE / "password").write_text("open sesame\n")
     login = "--login", r"nas\cluster", "--password-file", r"C:\failing\password"
-    act = partial(sweeper.run, "witness", "init", r"\\nas\failing", *login)
-    is_made = if_done((directory / "failoverd-witness").exists)
-    sweeper.sweep("witness init", act, is_made, empty, only=r"share\.c|lsa_log_on_outbound")
+    is_made = if_done(lambda: (shares[-1] / "failoverd-witness").exists())
+    sweeper.sweep("witness init", act, is_made, add_share, only=r"share\.c|lsa_log_on_outbound")
 
 
 def main(built, injector, actor, appcmd, group):
