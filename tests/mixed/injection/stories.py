@@ -177,9 +177,13 @@ class Stage(WindowsNodes, Cluster):
             self.end_alpha()  # its guard would soon give up on workers
         if not self.alpha.daemon.all():
             self._start_alpha()
+        began = time.time()
 
         def is_there():
-            if self.is_up(name) and all(map(self._is_ready, set(self.nodes) - {name})):
+            # A program that ended with the last daemon counts as running for another SILENCE_S.
+            is_current = self.running_on(name) == self.running_on(name, began)
+            others = set(self.nodes) - {name}
+            if is_current and self.is_up(name) and all(map(self._is_ready, others)):
                 return True
             if self.owner(ROLE, "w1") != name:
                 self.command("w1", "clear", ROLE)  # a node backs off after short leases
