@@ -23,7 +23,7 @@ enum {
 };
 
 struct manager {
-	HANDLE asked; /* borrowed */
+	HANDLE asked;    /* borrowed */
 	HANDLE answered; /* set after `has_answered` */
 	atomic_bool has_answered;
 	HANDLE thread;
