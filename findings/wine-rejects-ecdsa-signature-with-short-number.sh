@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # Guess: CryptVerifyCertificateSignatureEx accepts every certificate that OpenSSL has signed
 # correctly with a P-256 key.
-# Behaviour: an ECDSA signature consists of two numbers, and DER omits their leading zero bytes. Wine
-# rejects the signature if one number is shorter than 32 bytes, which is so for about one
+# Behaviour: an ECDSA signature consists of two numbers, and DER omits their leading zero bytes.
+# Wine rejects the signature if one number is shorter than 32 bytes, which is so for about one
 # certificate in 128. A TLS test that makes new certificates for each run therefore fails rarely.
 # Seen 2027-01-05 with wine 8.0~repack-4 and gcc-mingw-w64-x86-64 12.2.0-14+25.2 of Debian 12:
 #   full: openssl OK, wine 1
@@ -30,9 +30,10 @@ int main(int count, char **words)
 	BYTE der[4096];
 	const DWORD size = (DWORD)fread(der, 1, sizeof der, fopen(words[count - 1], "rb"));
 	void *own = (void *)CertCreateCertificateContext(X509_ASN_ENCODING, der, size);
-	printf("%d", CryptVerifyCertificateSignatureEx(0, X509_ASN_ENCODING,
-	                                               CRYPT_VERIFY_CERT_SIGN_SUBJECT_CERT, own,
-	                                               CRYPT_VERIFY_CERT_SIGN_ISSUER_CERT, own, 0, NULL));
+	const BOOL is_valid = CryptVerifyCertificateSignatureEx(
+	    0, X509_ASN_ENCODING, CRYPT_VERIFY_CERT_SIGN_SUBJECT_CERT, own,
+	    CRYPT_VERIFY_CERT_SIGN_ISSUER_CERT, own, 0, NULL);
+	printf("%d", is_valid);
 	return 0;
 }
 TXT
