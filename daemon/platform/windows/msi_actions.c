@@ -145,7 +145,7 @@ static bool exists(const char *path)
 }
 
 /* Tries once to remove the entries that match the pattern, recursively and without following links.
- * Returns false if there was no such entry. */
+ * Returns whether an entry may remain: one was found, or the path is too long to look for any. */
 static bool remove_once(const wchar_t *directory, const wchar_t *pattern)
 {
 	wchar_t path[TEXT_PATH_UNITS];
