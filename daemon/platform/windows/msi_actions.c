@@ -255,7 +255,9 @@ static bool purge(struct setup *setup)
 		/* no error means that the directory is gone already */
 		return setup->said[0] == '\0';
 	if (!remove_all(data.text, L"*"))
-		return refuse(setup, "cannot delete every file of failoverd in ProgramData");
+		return refuse(setup,
+		              "cannot delete every file in ProgramData\\failoverd: close the "
+		              "programs that have a file open there, then delete the directory");
 	(void)RemoveDirectoryW(data.text);
 	return true;
 }
