@@ -7,6 +7,7 @@ machines.
 """
 
 import contextlib
+import functools
 import json
 import os
 import select
@@ -72,6 +73,8 @@ class Program:
         self.is_expected_to_end = False
         self._lines, self._rest, self._is_over = [], b"", False
         self._lock = threading.Lock()
+        # A wait asks for the events many times a second, so each line is parsed only once.
+        self._parse = functools.cache(json.loads)
         self._popen = subprocess.Popen(
             [paths.tool("host"), "enter", str(host.pid), *map(str, command)],
             stdin=subprocess.DEVNULL,
@@ -148,8 +151,8 @@ class Program:
 
     def events(self, *kinds):
         """What it said as JSON lines, the oldest first."""
-        found = [json.loads(text) for _, text in self.lines if text.startswith("{")]
-        return [event for event in found if not kinds or event["event"] in kinds]
+        found = [self._parse(text) for _, text in self.lines if text.startswith("{")]
+        return [dict(event) for event in found if not kinds or event["event"] in kinds]
 
     def wait_event(self, kind, timeout=WAIT, after=0.0):
         def find():

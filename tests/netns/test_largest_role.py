@@ -107,9 +107,9 @@ def test_the_guard_removes_all_addresses_of_a_worker_that_hangs(make):
     daemon = cluster.members["alpha"].daemon
     daemon.stop_worker()
     wait_all_on(cluster, "beta")
-    assert_never_twice(cluster)
     daemon.cont_worker()
     cluster.settle()
+    assert_never_twice(cluster)
 
 
 def test_the_gate_silences_the_last_address(make):
