@@ -42,7 +42,8 @@ echo 0 >/run/fail
 cd /etc/keepalived
 cat >check <<'END'
 #!/bin/sh
-test -e "/run/checked/$1" || id -un >"/run/checked/$1"
+# Either program may kill a slow check after the shell has created the file, which is then empty.
+test -s "/run/checked/$1" || id -un >"/run/checked/$1"
 read -r failed </run/fail
 test "$1" != app || test "$failed" != 1
 END
