@@ -18,13 +18,17 @@ from .machine import BOOT_TIMEOUT, REBOOT, Container, remove_groups
 
 UNIT = "failoverd.service"
 PROGRAM = "/usr/local/sbin/failoverd"
-#: In place of ssh, one call at a time: the test runs the words on the other machine.
-SSH = """#!/bin/sh
-cd /run/login
+#: In place of ssh: the test runs the words on the other machine. Each call has a directory of its
+#: own, so that it cannot read the answer to another call. It opens its FIFO before it asks, and for
+#: writing too, so that it can neither miss the exit code nor read an end of file.
+SSH = """#!/bin/sh -e
+cd "$(mktemp -d /run/login/call.XXXXXX)"
 cat >in
+mkfifo code
+exec 3<>code
 while [ "$1" = -o ]; do shift 2; done
-echo "$@" >words
-read -r code <code
+echo "${PWD##*/}" "$@" >../words
+read -r code <&3
 cat out
 cat err >&2
 exit "$code"
@@ -151,7 +155,7 @@ class UnitCluster(Cluster):
             "sh",
             "-ec",
             "cat >/usr/bin/ssh; chmod 755 /usr/bin/ssh; mkdir /run/login; "
-            "mkfifo /run/login/words /run/login/code",
+            "mkfifo /run/login/words",
             text=SSH,
         )
         place = Path(f"/proc/{container.first}/root/run/login")
@@ -161,11 +165,15 @@ class UnitCluster(Cluster):
         def serve():
             with open(requests, closefd=False) as lines:
                 while words := lines.readline().split():
-                    code, out, err = self.containers[words[0].removeprefix("root@")].run(
-                        *words[1:], text=(place / "in").read_bytes().decode()
+                    call, login, *command = words
+                    code, out, err = self.containers[login.removeprefix("root@")].run(
+                        *command, text=(place / call / "in").read_bytes().decode()
                     )
-                    for file, text in (("out", out), ("err", err), ("code", f"{code}\n")):
-                        (place / file).write_text(text)
+                    (place / call / "out").write_text(out)
+                    (place / call / "err").write_text(err)
+                    # Open for reading, too: the write does not wait for a call that was killed.
+                    with open(place / call / "code", "r+b", buffering=0) as fifo:
+                        fifo.write(b"%d\n" % code)
 
         server = threading.Thread(target=serve, daemon=True)
         server.start()
