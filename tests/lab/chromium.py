@@ -15,7 +15,9 @@ import time
 from . import paths
 
 PROGRAM = shutil.which("chromium")
-PATIENCE = 30.0  # s
+#: The deadline for an event, in seconds. Only a failing test waits this long. A page may wait for a
+#: command that runs on every member, which alone can take half a minute on a busy machine.
+PATIENCE = 120.0
 
 
 def wait(expression):
