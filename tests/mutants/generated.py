@@ -20,7 +20,8 @@ import tempfile
 from typing import NamedTuple
 
 sys.dont_write_bytecode = True
-from mutants import HERE, Build, fail  # noqa: E402  (next to this file)
+import orphans  # noqa: E402  (next to this file)
+from mutants import HERE, Build, fail  # noqa: E402
 from schemata import Rewriter, Site  # noqa: E402
 
 TRUSTED = [
@@ -339,4 +340,5 @@ def main() -> int:
 
 
 if __name__ == "__main__":
+    orphans.kill_at_exit()
     sys.exit(main())

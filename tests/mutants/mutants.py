@@ -25,7 +25,8 @@ import time
 from typing import NamedTuple
 
 sys.dont_write_bytecode = True
-from mutant import Mutant  # noqa: E402  (next to this file)
+import orphans  # noqa: E402  (next to this file)
+from mutant import Mutant  # noqa: E402
 from rows import STORIES, find_test, mutated, source_of, violations  # noqa: E402
 from table import MUTANTS  # noqa: E402
 
@@ -382,4 +383,5 @@ def main() -> int:
 
 
 if __name__ == "__main__":
+    orphans.kill_at_exit()
     sys.exit(main())
