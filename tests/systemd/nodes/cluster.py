@@ -154,8 +154,7 @@ class UnitCluster(Cluster):
         container.must(
             "sh",
             "-ec",
-            "cat >/usr/bin/ssh; chmod 755 /usr/bin/ssh; mkdir /run/login; "
-            "mkfifo /run/login/words",
+            "cat >/usr/bin/ssh; chmod 755 /usr/bin/ssh; mkdir /run/login; mkfifo /run/login/words",
             text=SSH,
         )
         place = Path(f"/proc/{container.first}/root/run/login")
