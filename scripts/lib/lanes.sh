@@ -9,7 +9,8 @@ declare -A pids=() # of the parts that run
 figures_pattern='^Tested: [0-9]+ passed, [0-9]+ skipped$'
 
 # processes_of PART: the ids of what it has started. Meson, Check and the daemon make process groups
-# of their own, but all pass the environment on.
+# of their own, but pass the environment on. The daemon gives a resource a new environment, so this
+# search misses resources; tests/mutants/orphans.py kills those that a mutant leaves.
 processes_of() {
 	grep -lsxzF "TEST_PART=$$/$1" /proc/[0-9]*/environ | cut -d / -f 3
 }
