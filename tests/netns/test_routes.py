@@ -83,6 +83,28 @@ def test_the_guard_removes_the_routes_when_the_lease_ends(make):
     daemon.cont_worker()
 
 
+@pytest.mark.parametrize("first, last", [("web", "mail"), ("mail", "web")])
+def test_a_shared_route_stays_until_the_last_role_leaves(make, first, last):
+    """`import keepalived` writes such a route for instances that have the same one."""
+    route = {"type": "route", "route": ENTRIES["hole"][1], "user": None, "critical": "no"}
+    roles = [
+        Role("web", "10.77.0.100/24", resources={"hole": route}),
+        Role("mail", "10.77.0.101/24", others=["hole"]),
+    ]
+    cluster = make(timing="lan", roles=roles).boot()
+    for role in (first, last):
+        cluster.must("alpha", "move", role, "alpha", "--wait")
+    assert present(cluster, "alpha") == {"hole"} and present(cluster, "beta") == set()
+    since = boottime()
+    cluster.must("alpha", "move", first, "beta", "--wait")
+    assert present(cluster, "alpha") == {"hole"} and present(cluster, "beta") == {"hole"}
+    assert cluster.said_anywhere("restored", since) == []
+    cluster.members["alpha"].host.ip("route del 10.97.0.0/16")
+    wait_present(cluster, "alpha", {"hole"})
+    cluster.must("alpha", "move", last, "beta", "--wait")
+    assert present(cluster, "alpha") == set() and present(cluster, "beta") == {"hole"}
+
+
 def test_cleanup_removes_the_routes(make):
     cluster = boot(make)
     alpha = cluster.members["alpha"]
