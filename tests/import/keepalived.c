@@ -267,6 +267,55 @@ START_TEST(the_interface_of_a_route_is_tracked)
 }
 END_TEST
 
+/* Imports instance A with the lines `a`, and instance B with the lines `b`, for the hosts x and y.
+ * Returns whether the output contains `wanted`. */
+static bool two_instances_give(const char *a, const char *b, const char *wanted)
+{
+	char text[512];
+	struct output *output = golden_allocate(sizeof *output);
+	(void)snprintf(
+	    text, sizeof text,
+	    "vrrp_instance A {\ninterface e\n@x priority 2\n@y priority 1\n"
+	    "virtual_ipaddress {\n10.0.0.2/24\n}\n%s\n}\n"
+	    "vrrp_instance B {\ninterface e\nvirtual_ipaddress {\n10.0.0.3/24\n}\n%s\n}\n",
+	    a, b);
+	import_texts(&(struct keepalived_source){.path = "f", .text = text}, 1, output);
+	const bool is_found = strstr(output->text, wanted) != NULL;
+	free(output);
+	return is_found;
+}
+
+START_TEST(instances_with_the_same_route_share_one_resource)
+{
+	static const char ROUTE[] = "virtual_routes {\ndefault via 10.0.0.9\n}";
+	static const char OTHER[] = "virtual_routes {\ndefault via 10.0.0.8\n}";
+	static const char ON_X[] = "virtual_routes {\n@x default via 10.0.0.9\n}";
+	static const char ON_Y[] = "virtual_routes {\n@y default via 10.0.0.9\n}";
+	static const char RULE[] = "virtual_rules {\nfrom 10.1.0.1 table 7\n}";
+	static const char SCRIPT[] = "virtual_routes {\ndefault via 10.0.0.9 advmss 900\n}";
+	static const struct {
+		const char *a, *b, *resources;
+		bool is_shared, is_reported;
+	} cases[] = {
+	    {ROUTE, ROUTE, "= B-ip, A-route\n", true, false},
+	    {RULE, RULE, "= B-ip, A-rule\n", true, false},
+	    {SCRIPT, SCRIPT, "= B-ip, A-route\n", true, false},
+	    {ON_X, ON_X, "= B-ip, A-route\n", true, false},
+	    {ROUTE, ON_X, "= B-ip, A-route\n", true, true},
+	    {ON_X, ROUTE, "= B-ip, A-route\n", true, true},
+	    {ON_X, ON_Y, "= B-ip, B-route\n", false, false},
+	    {ROUTE, OTHER, "= B-ip, B-route\n", false, false},
+	};
+	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+		const char *a = cases[i].a, *b = cases[i].b;
+		ck_assert_msg(two_instances_give(a, b, cases[i].resources), "case %zu", i);
+		ck_assert_int_eq(two_instances_give(a, b, "[resource B-r"), !cases[i].is_shared);
+		ck_assert_int_eq(two_instances_give(a, b, "An earlier instance has the same"),
+		                 cases[i].is_reported);
+	}
+}
+END_TEST
+
 START_TEST(a_script_that_runs_more_often_is_reported)
 {
 	ck_assert(says("/a", "", "vrrp_instance B {\ninterface e\ntrack_script { s }\n}",
@@ -360,6 +409,7 @@ int main(int argc, char **argv)
 	    a_search_of_command_lines_does_not_find_the_probe,
 	    what_a_shell_reads_differently_is_reported,
 	    the_interface_of_a_route_is_tracked,
+	    instances_with_the_same_route_share_one_resource,
 	    a_script_that_runs_more_often_is_reported,
 	    a_group_that_only_notify_scripts_get_is_reported,
 	    missing_files_do_not_differ_from_each_other,

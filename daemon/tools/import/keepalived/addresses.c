@@ -3,6 +3,7 @@
  * Translates the addresses, routes and rules of a keepalived instance into resources. The addresses
  * of one interface become one resource.
  */
+#include <assert.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -23,6 +24,9 @@ static const char NOT_EVERYWHERE[] =
 static const char UNWATCHED[] =
     "A script resource adds this route or rule, and nothing restores it if it is removed: "
     "failoverd-resource-route(5) does not support one of its keywords";
+static const char OTHER_HOSTS[] =
+    "An earlier instance has the same route or rule, but not on the same hosts. Both roles share "
+    "one resource, which follows the earlier instance";
 static const char OTHER_MAC[] = "failoverd uses a different virtual MAC address than keepalived, "
 				"and a different name for its interface";
 
@@ -359,6 +363,30 @@ static void add_route(struct keepalived *import, struct keepalived_role *role, u
 		(void)block_use(line, i);
 }
 
+/* Gives the part the resource of an earlier role that adds the same route or rule on one of the
+ * part's hosts, or else records the part for later roles. The kernel holds such a route only once,
+ * so with two resources, the role that stops first would remove the route of both. */
+static void share_route(struct keepalived *import, const struct keepalived_role *role,
+                        struct part *part)
+{
+	struct keepalived_route own = {.name = part->name,
+	                               .hosts = part->hosts == role->hosts ? ~0U : part->hosts};
+	text_append(own.text, sizeof own.text, "%s %s", part->action.name, part->action.script);
+	for (unsigned i = 0; i < import->route_count; i++) {
+		const struct keepalived_route *earlier = &import->routes[i];
+		if ((earlier->hosts & own.hosts) == 0 || strcmp(earlier->text, own.text) != 0)
+			continue;
+		part->name = earlier->name;
+		part->is_shared = true;
+		if ((earlier->hosts & role->hosts) != part->hosts)
+			for (unsigned host = 0; host < import->host_count; host++)
+				block_note(part->lines[host], OTHER_HOSTS);
+		return;
+	}
+	assert(import->route_count < CONFIG_RESOURCES_MAX); /* each part has taken a slot */
+	import->routes[import->route_count++] = own;
+}
+
 void role_find_routes(struct keepalived *import, struct keepalived_role *role)
 {
 	static const char *const keywords[] = {"virtual_routes", "virtual_rules"};
@@ -369,6 +397,9 @@ void role_find_routes(struct keepalived *import, struct keepalived_role *role)
 			     (at = block_item(instance, keywords[i % 2], at)) != NULL;)
 				add_route(import, role, host, at, i % 2 == 1);
 		}
+	for (struct part *part = role->parts; part < role->parts + role->part_count; part++)
+		if (part->kind == PART_ROUTE)
+			share_route(import, role, part);
 }
 
 void route_write(struct keepalived *import, const struct keepalived_role *role,

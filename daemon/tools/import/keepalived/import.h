@@ -45,6 +45,13 @@ struct keepalived_instance {
 	bool is_written;
 };
 
+/* A resource that an imported role has for a route or rule, and that later roles can share. */
+struct keepalived_route {
+	const char *name;                /* the name of the resource */
+	char text[CONFIG_COMMAND_BYTES]; /* "route" or "rule", then the value or the command */
+	unsigned hosts;                  /* a bit for each host on which the resource adds it */
+};
+
 struct keepalived {
 	struct sheet sheet;
 	unsigned source_count;
@@ -57,6 +64,9 @@ struct keepalived {
 	struct names members, role_names, resources;
 	unsigned address_count;
 	struct address addresses[CONFIG_RESOURCES_MAX]; /* the addresses of all roles */
+	unsigned route_count;
+	struct keepalived_route
+	    routes[CONFIG_RESOURCES_MAX]; /* the routes and rules of all roles */
 	unsigned slot_count, local_count; /* resources and per-node keys, which are both limited */
 	/* the user of all notify scripts; "" if the users differ, NULL if there are no scripts */
 	const char *notify_user;

@@ -284,6 +284,8 @@ static void write_sections(struct keepalived *import, const struct keepalived_ro
 	write_failback(import, role);
 	notify_write(import, role);
 	for (const struct part *part = role->parts; part < role->parts + role->part_count; part++) {
+		if (part->is_shared)
+			continue;
 		sheet_gap(sheet);
 		sheet_section(sheet, "resource", part->name);
 		writers[part->kind](import, role, part);

@@ -25,6 +25,7 @@ struct action {
 struct part {
 	enum part_kind kind;
 	const char *name; /* the name of the part's resource */
+	bool is_shared;   /* an earlier role has written the resource's section */
 	/* For PART_ADDRESS: */
 	const struct keepalived_instance *instance;
 	const char *interfaces[MEMBERS_MAX]; /* each host's interface; "" if unknown */
