@@ -4,6 +4,7 @@
  * bytes choose, is then replaced: that must change the output.
  */
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -33,16 +34,30 @@ static bool is_same(const struct sheet *one, const struct sheet *other)
 	       memcmp(one->remarks, other->remarks, sizeof one->remarks) == 0;
 }
 
+/* Prints the word that made no difference, with the words before it, and ends the run. `host_count`
+ * is the number of hosts before the translation, which adds those that have no file. */
+static void fail_for_word(const struct keepalived *first, size_t choice, unsigned host_count)
+{
+	const struct tree *tree = &first->hosts[choice % host_count].tree;
+	const size_t index = choice / host_count % tree->word_count;
+	(void)fprintf(stderr, "The last of these words of host %zu makes no difference:\n",
+	              choice % host_count);
+	for (size_t i = index > 20 ? index - 20 : 0; i <= index; i++)
+		(void)fprintf(stderr, "%s%c", tree->words[i].text, i < index ? ' ' : '\n');
+	abort();
+}
+
 static void check_word(const struct keepalived *first, size_t choice)
 {
 	static struct keepalived import;
 	memset(&import, 0, sizeof import);
 	if (keepalived_read(&import, first->sources, first->source_count, NULL) != CODE_OK)
 		abort();
-	if (import.hosts[choice % import.host_count].tree.word_count > 0 &&
+	const unsigned host_count = import.host_count;
+	if (import.hosts[choice % host_count].tree.word_count > 0 &&
 	    replace_word(&import, choice) && keepalived_translate(&import, NULL) == CODE_OK &&
 	    import.sheet.remarks_left_out == 0 && is_same(&import.sheet, &first->sheet))
-		abort();
+		fail_for_word(first, choice, host_count);
 	keepalived_free(&import);
 }
 
