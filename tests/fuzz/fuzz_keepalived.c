@@ -16,15 +16,55 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static const char UNHEARD[] = "unheard";
 
-/* False: the word may make no difference, as a password is not shown. */
-static bool replace_word(struct keepalived *import, size_t choice)
+/* Returns the line inside `block` that has the word, or NULL. */
+static const struct block *line_with(const struct block *block, const struct word *word)
 {
-	const struct tree *tree = &import->hosts[choice % import->host_count].tree;
-	const size_t index = choice / import->host_count % tree->word_count;
-	for (size_t i = 0; i < index; i++)
-		if (strcmp(tree->words[i].text, "auth_pass") == 0)
-			return false;
-	tree->words[index].text = UNHEARD;
+	for (const struct block *line = block->inner; line != NULL; line = line->next) {
+		const bool has_word = word >= line->words && word < line->words + line->word_count;
+		const struct block *found = has_word ? line : line_with(line, word);
+		if (found != NULL)
+			return found;
+	}
+	return NULL;
+}
+
+/* Returns the end of a row of the remarks. A long row continues on lines that are indented more. */
+static const char *end_of_row(const char *row)
+{
+	static const char continued[] = "\n;         ";
+	const char *end = row + strcspn(row, "\n");
+	while (strncmp(end, continued, sizeof continued - 1) == 0)
+		end += 1 + strcspn(end + 1, "\n");
+	return end;
+}
+
+/* Returns whether the remarks hide a part of this line, because that part may be a secret. */
+static bool is_hidden(const struct keepalived *import, unsigned host, const struct block *line)
+{
+	struct text place = {0};
+	keepalived_place(&import->sources[import->hosts[host].source], line->line, &place);
+	text_append(place.bytes, sizeof place.bytes, ":");
+	for (const char *row = import->sheet.remarks; (row = strstr(row, place.bytes)) != NULL;
+	     row++) {
+		const char *mark = strstr(row, "(hidden)");
+		if (mark != NULL && mark < end_of_row(row))
+			return true;
+	}
+	return false;
+}
+
+/* Returns false, and replaces nothing, if the output of `first` hides the word's line. */
+static bool replace_word(const struct keepalived *first, struct keepalived *import, size_t choice)
+{
+	const unsigned host = (unsigned)(choice % import->host_count);
+	const struct tree *tree = &import->hosts[host].tree;
+	struct word *word = &tree->words[choice / import->host_count % tree->word_count];
+	const struct block *line = line_with(tree->root, word);
+	if (line == NULL)
+		abort();
+	if (is_hidden(first, host, line))
+		return false;
+	word->text = UNHEARD;
 	return true;
 }
 
@@ -55,8 +95,9 @@ static void check_word(const struct keepalived *first, size_t choice)
 		abort();
 	const unsigned host_count = import.host_count;
 	if (import.hosts[choice % host_count].tree.word_count > 0 &&
-	    replace_word(&import, choice) && keepalived_translate(&import, NULL) == CODE_OK &&
-	    import.sheet.remarks_left_out == 0 && is_same(&import.sheet, &first->sheet))
+	    replace_word(first, &import, choice) &&
+	    keepalived_translate(&import, NULL) == CODE_OK && import.sheet.remarks_left_out == 0 &&
+	    is_same(&import.sheet, &first->sheet))
 		fail_for_word(first, choice, host_count);
 	keepalived_free(&import);
 }
