@@ -128,7 +128,7 @@ def test_every_action_a_refusal_and_a_power_cut(site, tmp_path):
         stories.operate_a_role(admin)
         stories.plan_work(admin)
         stories.ask_questions(admin)
-        assert failures(site) == []
+        assert failures(site) == [], site.logs(NODES)
         stories.clear_a_failure(
             admin, lambda: site.ask("alpha", "net", "stop", "Web"), "stopped by hand"
         )
@@ -147,6 +147,6 @@ def test_every_action_a_refusal_and_a_power_cut(site, tmp_path):
 
         stories.watch_a_power_cut(admin, site.alpha.host.power_off)
         assert site.running("Web", ["beta"])
-        assert len(failures(site)) == 2
+        assert len(failures(site)) == 2, site.logs(NODES)
         admin.page.picture(paths.BUILD / "console-windows.png")
         stories.lose_the_connection(admin, end)

@@ -69,9 +69,12 @@ class Site:
     def owner(self, service, address, hosts=HOSTS):
         """The only host that has either."""
         names = self.running(service, hosts)
-        logs = [read(self.drive(name) / "ProgramData/failoverd/failoverd.log") for name in hosts]
-        assert len(names) == 1 and self.watch.standing(address) == names, b"\n".join(logs).decode()
+        assert len(names) == 1 and self.watch.standing(address) == names, self.logs(hosts)
         return names[0]
+
+    def logs(self, hosts):
+        logs = [read(self.drive(name) / "ProgramData/failoverd/failoverd.log") for name in hosts]
+        return b"\n".join(logs).decode()
 
     def start_types(self, service, hosts=HOSTS):
         key = rf"HKLM\SYSTEM\CurrentControlSet\Services\{service}"
