@@ -28,8 +28,10 @@ ACCEPT = r"failoverd config accept \S+ \S+"
 
 
 def form_cluster(site):
+    """The tests count outages and reload the daemons. Under wine on a busy machine, a reload can
+    outlast the default lease of 2 s, so the cluster gets the longest lease of the presets."""
     succeed(*[one.type("msiexec /i failoverd.msi /qn") for one in site.consoles.values()])
-    inviter = site.alpha.type("failoverd init --cluster-name office --start")
+    inviter = site.alpha.type("failoverd init --cluster-name office --preset wan --start")
     inviter.wait_line("Waiting for the other hosts", PATIENCE)
     node, witness = re.findall(r"failoverd join \S+ \S+ --start", inviter.text())
     joins = site.consoles["beta"].type(node), site.consoles["w1"].type(f"{witness} --witness")
