@@ -369,6 +369,7 @@ static void add_route(struct keepalived *import, struct keepalived_role *role, u
 static void share_route(struct keepalived *import, const struct keepalived_role *role,
                         struct part *part)
 {
+	/* If all hosts of the role have the route, the resource applies it to every node. */
 	struct keepalived_route own = {.name = part->name,
 	                               .hosts = part->hosts == role->hosts ? ~0U : part->hosts};
 	text_append(own.text, sizeof own.text, "%s %s", part->action.name, part->action.script);

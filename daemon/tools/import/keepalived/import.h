@@ -65,8 +65,8 @@ struct keepalived {
 	unsigned address_count;
 	struct address addresses[CONFIG_RESOURCES_MAX]; /* the addresses of all roles */
 	unsigned route_count;
-	struct keepalived_route
-	    routes[CONFIG_RESOURCES_MAX]; /* the routes and rules of all roles */
+	/* the routes and rules of all roles */
+	struct keepalived_route routes[CONFIG_RESOURCES_MAX];
 	unsigned slot_count, local_count; /* resources and per-node keys, which are both limited */
 	/* the user of all notify scripts; "" if the users differ, NULL if there are no scripts */
 	const char *notify_user;
