@@ -26,7 +26,8 @@ static const char UNWATCHED[] =
     "failoverd-resource-route(5) does not support one of its keywords";
 static const char OTHER_HOSTS[] =
     "An earlier instance has the same route or rule, but not on the same hosts. Both roles share "
-    "one resource, which follows the earlier instance";
+    "one resource, which adds it on the hosts of the earlier instance: check that resource, and "
+    "edit it if other nodes need the route or rule";
 static const char OTHER_MAC[] = "failoverd uses a different virtual MAC address than keepalived, "
 				"and a different name for its interface";
 
