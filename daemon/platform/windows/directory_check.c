@@ -174,15 +174,27 @@ enum code directory_check(const char *path, struct error *error)
 	return code == CODE_OK ? check_upwards(resolved + PREFIX_UNITS, error) : code;
 }
 
+static bool is_missing(const char *path)
+{
+	wchar_t wide[TEXT_PATH_UNITS];
+	return text_to_wide(path, wide, TEXT_PATH_UNITS) &&
+	       GetFileAttributesW(wide) == INVALID_FILE_ATTRIBUTES &&
+	       GetLastError() == ERROR_FILE_NOT_FOUND;
+}
+
+/* A running daemon removes and replaces files at any time, so an entry may vanish in the middle of
+ * its check. Such an entry is checked again, which accepts it if it is still missing. */
 static enum code check_entry(const char *path, const wchar_t *entry, struct error *error)
 {
 	char name[TEXT_PATH_UNITS], below[TEXT_PATH_UNITS];
 	if (wcscmp(entry, L".") == 0 || wcscmp(entry, L"..") == 0)
 		return CODE_OK;
-	return text_from_wide(entry, name, sizeof name) &&
-	               snprintf(below, sizeof below, "%s\\%s", path, name) < (int)sizeof below
-	           ? directory_check(below, error)
-	           : error_set(error, CODE_TOO_LARGE, "%s: the path is too long", path);
+	if (!text_from_wide(entry, name, sizeof name) ||
+	    snprintf(below, sizeof below, "%s\\%s", path, name) >= (int)sizeof below)
+		return error_set(error, CODE_TOO_LARGE, "%s: the path is too long", path);
+	const enum code code = directory_check(below, error);
+	const bool has_vanished = code == CODE_NOT_FOUND || (code != CODE_OK && is_missing(below));
+	return has_vanished ? directory_check(below, error) : code;
 }
 
 /* This function must not use libuv: see msi_actions.c. */

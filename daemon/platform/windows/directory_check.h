@@ -29,5 +29,5 @@ enum code directory_check_rights(const char *path, PSECURITY_DESCRIPTOR rights,
  * the account and the path. */
 enum code directory_check(const char *path, struct error *error);
 /* Does what directory_check does, and also checks each entry of the directory, without
- * recursing. */
+ * recursing. An entry that is removed during the check is ignored. */
 enum code directory_check_entries(const char *path, struct error *error);

@@ -9,10 +9,11 @@ injector = static_library('injection', 'injector.c', include_directories: root,
   sources: custom_target(output: 'functions.inc', input: 'functions.ini', capture: true,
     command: [python, functions_py, 'rows']))
 
-test('failing_rights', executable('test_failing_rights', 'test_failing_rights.c',
-    include_directories: root, link_with: [daemon_fixtures, injector],
-    dependencies: [daemon, check]),
-  suite: 'unit', protocol: 'exitcode')
+foreach name : ['changing_directory', 'failing_rights']
+  test(name, executable('test_' + name, 'test_' + name + '.c', include_directories: root,
+      link_with: [daemon_fixtures, injector], dependencies: [daemon, check]),
+    suite: 'unit', protocol: 'exitcode')
+endforeach
 
 foreach name : ['failing_children', 'failing_host', 'failing_matches', 'failing_services',
     'failing_undo']
