@@ -19,7 +19,7 @@
 static const char SUM[] = ",\"sum\":\"0123456789abcdef\"}";
 enum { SUM_BYTES = sizeof SUM - 1, SUM_DIGITS_AT = 8, SUM_DIGITS = 16 };
 
-/* JSON numbers are doubles to most readers, and cJSON may round them to 15 digits. */
+/* JSON numbers are doubles to most readers, and some readers round them to 15 digits. */
 static const int64_t EXACT_MAX = INT64_C(999999999999999);
 
 static const char *const level_words[] = {
@@ -98,6 +98,15 @@ static void checksum(const char *line, size_t length, char digits[SUM_DIGITS + 1
 	(void)sodium_bin2hex(digits, SUM_DIGITS + 1, sum, sizeof sum);
 }
 
+/* Adds the number with all its digits. cJSON_AddNumberToObject would round some numbers of 16
+ * digits, such as one boot ID in ten, and the next daemon would then assume a new boot. */
+static void add_integer(cJSON *json, const char *name, int64_t value)
+{
+	char digits[JOURNAL_WORD_BYTES];
+	(void)snprintf(digits, sizeof digits, "%" PRId64, value);
+	(void)cJSON_AddRawToObject(json, name, digits);
+}
+
 static void add_fields(cJSON *json, const struct journal_entry *entry)
 {
 	for (unsigned i = 0; i < FIELDS; i++) {
@@ -106,7 +115,7 @@ static void add_fields(cJSON *json, const struct journal_entry *entry)
 		if (fields[i].size == 0)
 			memcpy(&number, at, sizeof number);
 		if (number != 0)
-			(void)cJSON_AddNumberToObject(json, fields[i].name, (double)number);
+			add_integer(json, fields[i].name, number);
 		if (fields[i].size != 0 && at[0] != '\0')
 			(void)cJSON_AddStringToObject(json, fields[i].name, at);
 	}
@@ -122,15 +131,14 @@ size_t journal_encode(const struct journal_entry *entry, char line[JOURNAL_LINE_
 	char time[UTC_BYTES], digits[SUM_DIGITS + 1];
 	cJSON *json = cJSON_CreateObject();
 	utc_format(entry->time_ms, time);
-	(void)cJSON_AddNumberToObject(json, "v", JOURNAL_VERSION);
-	(void)cJSON_AddNumberToObject(json, "seq", (double)entry->sequence);
+	add_integer(json, "v", JOURNAL_VERSION);
+	add_integer(json, "seq", entry->sequence);
 	(void)cJSON_AddStringToObject(json, "time", time);
 	(void)cJSON_AddStringToObject(json, "level", level_words[entry->level]);
 	add_fields(json, entry);
 	cJSON *numbers = entry->number_count > 0 ? cJSON_AddObjectToObject(json, "evidence") : NULL;
 	for (uint8_t i = 0; i < entry->number_count; i++)
-		(void)cJSON_AddNumberToObject(numbers, entry->numbers[i].name,
-		                              (double)entry->numbers[i].value);
+		add_integer(numbers, entry->numbers[i].name, entry->numbers[i].value);
 	const bool fits =
 	    cJSON_PrintPreallocated(json, line, JOURNAL_LINE_BYTES - SUM_BYTES - 2, false);
 	cJSON_Delete(json);
@@ -155,9 +163,9 @@ static bool is_intact(const char *line, size_t length)
 	       memcmp(sum + SUM_DIGITS_AT, digits, SUM_DIGITS) == 0;
 }
 
-static int64_t number_of(const cJSON *json, const char *name)
+/* Returns 0 if the value is missing, is no number, or is too large to have been read exactly. */
+static int64_t integer_of(const cJSON *value)
 {
-	const cJSON *value = json_get(json, name);
 	/* A double holds integers up to this exactly. */
 	const double most = 9007199254740992.0;
 	return cJSON_IsNumber(value) && value->valuedouble <= most && value->valuedouble >= -most
@@ -169,7 +177,7 @@ static void take_fields(const cJSON *json, struct journal_entry *entry)
 {
 	for (unsigned i = 0; i < FIELDS; i++) {
 		char *at = (char *)entry + fields[i].at;
-		const int64_t number = number_of(json, fields[i].name);
+		const int64_t number = integer_of(json_get(json, fields[i].name));
 		if (fields[i].size == 0)
 			memcpy(at, &number, sizeof number);
 		else
@@ -181,19 +189,21 @@ static void take_fields(const cJSON *json, struct journal_entry *entry)
 	for (unsigned i = 0; i < LEVELS; i++)
 		if (strcmp(level_words[i], json_string(json, "level", "")) == 0)
 			entry->level = (enum log_level)i;
-	const cJSON *number;
-	cJSON_ArrayForEach(number, json_get(json, "evidence")) journal_add_number(
-	    entry, number->string, number_of(json_get(json, "evidence"), number->string));
+	const cJSON *evidence = json_get(json, "evidence");
+	if (cJSON_IsObject(evidence))
+		for (const cJSON *number = evidence->child; number != NULL; number = number->next)
+			journal_add_number(entry, number->string, integer_of(number));
 }
 
 bool journal_decode(const char *line, size_t length, struct journal_entry *entry)
 {
 	memset(entry, 0, sizeof *entry);
 	cJSON *json = is_intact(line, length) ? cJSON_ParseWithLength(line, length) : NULL;
-	const bool is_known = cJSON_IsObject(json) && number_of(json, "v") == JOURNAL_VERSION &&
+	const bool is_known = cJSON_IsObject(json) &&
+	                      integer_of(json_get(json, "v")) == JOURNAL_VERSION &&
 	                      utc_parse(json_string(json, "time", ""), &entry->time_ms);
 	if (is_known) {
-		entry->sequence = number_of(json, "seq");
+		entry->sequence = integer_of(json_get(json, "seq"));
 		take_fields(json, entry);
 	}
 	cJSON_Delete(json);

@@ -148,6 +148,38 @@ START_TEST(the_longest_entry_fits_a_line)
 }
 END_TEST
 
+/* cJSON prints 15 digits of a number if they are nearly right. A boot ID has up to 16 digits, and
+ * a rounded boot ID makes a killed daemon look like a host that lost power. */
+START_TEST(numbers_of_16_digits_come_back_exactly)
+{
+	char line[JOURNAL_LINE_BYTES];
+	for (int64_t n = INT64_C(7416644974165900); n < INT64_C(7416644974165910); n++) {
+		struct journal_entry again,
+		    entry = {.sequence = n, .clock_ms = n, .boot = n, .incarnation = n};
+		journal_add_number(&entry, "step_ms", -n);
+		ck_assert(journal_decode(line, journal_encode(&entry, line) - 1, &again));
+		ck_assert_int_eq(again.boot, n);
+		ck_assert_int_eq(again.sequence, n);
+		ck_assert_int_eq(again.clock_ms, n);
+		ck_assert_int_eq(again.incarnation, n);
+		ck_assert_int_eq(journal_number(&again, "step_ms"), -n);
+	}
+}
+END_TEST
+
+START_TEST(evidence_with_equal_names_keeps_its_values)
+{
+	struct journal_entry entry = {.sequence = 1}, again;
+	char line[JOURNAL_LINE_BYTES];
+	journal_add_number(&entry, "two_names_that_are_cut_to_one", 1);
+	journal_add_number(&entry, "two_names_that_are_cut_to_the_same", 2);
+	ck_assert(journal_decode(line, journal_encode(&entry, line) - 1, &again));
+	ck_assert_uint_eq(again.number_count, 2);
+	ck_assert_int_eq(again.numbers[0].value, 1);
+	ck_assert_int_eq(again.numbers[1].value, 2);
+}
+END_TEST
+
 START_TEST(every_altered_byte_is_noticed)
 {
 	struct journal_entry entry = {.sequence = 1}, again;
@@ -378,6 +410,8 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    what_is_written_comes_back,
 	    the_longest_entry_fits_a_line,
+	    numbers_of_16_digits_come_back_exactly,
+	    evidence_with_equal_names_keeps_its_values,
 	    every_altered_byte_is_noticed,
 	    a_torn_end_costs_one_line,
 	    a_line_without_end_is_skipped,
