@@ -136,6 +136,10 @@ class Keepalived(Side):
             switch.connect(host, 11 + index)
         super().__init__(hosts, switch)
         self.files, self.daemons = files, {}
+        for name in hosts:
+            # keepalived exits a second after it has started notify_stop, and its scripts then get
+            # SIGTERM. On a busy machine, the script may not have written its line by that time.
+            self.shell(name, """sed -i "1a trap '' TERM" /etc/keepalived/tell""")
 
     def start(self, name):
         self.shell(name, 'install -m 644 "$1" /etc/keepalived/keepalived.conf', self.files[name])
