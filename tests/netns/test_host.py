@@ -27,6 +27,7 @@ def test_a_wall_clock_that_jumps_moves_nothing(make, calm, jumps):
     cluster.must("w1", "move", "web", "beta", "--wait")
 
 
+@pytest.mark.alone  # on a busy machine, the lab's own commands stretch the blackout past the lease
 def test_a_blackout_of_less_than_the_lease_moves_nothing(make, calm):
     """Fault 31: a live migration; the host is still and its network cut for a moment."""
     cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()

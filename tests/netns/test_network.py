@@ -32,6 +32,7 @@ def test_an_isolated_bystander_that_heals_moves_nothing(make, calm):
 REFUSED = f"chain out {{ type filter hook output priority 0;\nudp dport {PORT} drop\n}}"
 
 
+@pytest.mark.alone  # on a busy machine, nft starts so slowly that the refusal outlasts the lease
 def test_a_firewall_that_refuses_shortly_moves_nothing(make, calm):
     """Fault 40: a firewall is reloaded, and sending is not permitted for half of the lease."""
     cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()

@@ -5,13 +5,14 @@ import sys
 
 import pytest
 
-from lab import Role
+from lab import Role, boottime
 
 VIP = "10.77.0.100/24"
 STRANGER_INDEX = 66
+#: The daemon logs a second claim only if it comes this long after the first.
+LOG_PAUSE_S = 1
 
-# Two frames of gratuitous ARP for the address. One process sends both, because the daemon rightly
-# logs a claim again if it comes more than a second after the first.
+# Sends one frame of gratuitous ARP for the address.
 CLAIM = """
 import socket
 link = socket.socket(socket.AF_PACKET, socket.SOCK_RAW)
@@ -73,6 +74,7 @@ def test_another_station_that_claims_the_address_is_counted_answered_and_shown(m
     cluster.switch.connect(stranger, STRANGER_INDEX)
     none = {"signs": 0, "station": None, "ago_ms": None}
     assert cluster.status("alpha").resource("web-ip")["conflicts"] == none
+    began = boottime()
     for count in 1, 2:  # claims that the daemon reads together count as one
         code, station = stranger.run([sys.executable, "-c", CLAIM])
         assert code == 0
@@ -83,6 +85,7 @@ def test_another_station_that_claims_the_address_is_counted_answered_and_shown(m
             ),
             "alpha has noticed the claim",
         )
+    allowed = (1,) if boottime() - began < LOG_PAUSE_S else (1, 2)
     assert conflicts["station"] == station.strip()
     assert any(station.strip() in warning for warning in cluster.status("alpha").json["warnings"])
     assert (
@@ -90,7 +93,7 @@ def test_another_station_that_claims_the_address_is_counted_answered_and_shown(m
         in cluster.command("alpha", "check")[1]
     )
     prober.wait_owner("alpha")
-    assert cluster.log("alpha").count("claims 10.77.0.100") == 1, "and not each time"
+    assert cluster.log("alpha").count("claims 10.77.0.100") in allowed, "and not each time"
     cluster.must("alpha", "reload", "--force")
     assert cluster.status("alpha").resource("web-ip")["conflicts"]["signs"] == 2
 
