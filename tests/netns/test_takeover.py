@@ -112,7 +112,10 @@ def test_without_a_majority_nobody_owns(make):
     cluster.power_off("beta")
     cluster.power_off("w1")
 
-    cluster.wait_for(lambda: cluster.probe("web").owner is None, "the owner releases")
+    # The kernel may remove the address shortly before the lease ends, so silence is no release.
+    cluster.wait_log("alpha", "web: released epoch")
+    cluster.wait_log("alpha", "no quorum: only 1 of 3 voters")
+    cluster.wait_for(lambda: cluster.probe("web").owner is None, "nobody answers")
     code, _, _ = cluster.command("alpha", "status")
     assert code == 3
 
