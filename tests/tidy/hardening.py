@@ -26,7 +26,7 @@ EVERYWHERE = {
 OF_THE_PROCESSOR = {
     "x86_64": {
         "places that may be jumped to (CET)": r"<main>:\n.*\bendbr64\b",
-        "stack-clash protection": r"sub +\$0x1000,%rsp\n.*\b(or|mov)q +\$0x0,\(%rsp\)",
+        "stack-clash protection": r"sub +\$0x1000,%rsp\n.*\b(or|mov)[bq] +\$0x0,\(%rsp\)",
     },
     "aarch64": {"places that may be jumped to (BTI)": r"<main>:\n.*\b(bti|paciasp)\b"},
 }
