@@ -77,12 +77,23 @@ def subprojects(text):
     return found
 
 
+def unpackaged_runtimes(files):
+    """("gcc", version) if the files include the runtime library of a GCC that dpkg does not know.
+    GCC keeps that library in a directory that is named after its version."""
+    return {
+        ("gcc", Path(path).parent.name)
+        for path in files
+        if Path(path).name == "libgcc.a" and not packages({path})
+    }
+
+
 def archives(inputs):
     """Paths of those of the system in a static program, and its subprojects."""
     rule = Path(inputs).read_text(encoding="utf-8").split("\n\n")[0]
     paths = [line.strip(" \\").replace("\\ ", " ") for line in rule.splitlines()[1:]]
     files = {os.path.realpath(path) for path in paths if os.path.isabs(path)}
-    return {path for path in files if path.startswith("/usr/")}, subprojects(rule)
+    sources = subprojects(rule) | unpackaged_runtimes(files)
+    return {path for path in files if path.startswith("/usr/")}, sources
 
 
 def archives_for_windows(build, target):

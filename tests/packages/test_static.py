@@ -46,8 +46,10 @@ def test_its_bill_names_what_is_inside(program):
         if relation["relationshipType"] == "STATIC_LINK"
     }
     assert {"cJSON", "libmnl", "libc6-dev", "libsodium-dev", "libuv1-dev"} <= inside
+    assert any(name == "gcc" or name.startswith("libgcc-") for name in inside)
     notices = program.parents[1] / "share/doc/failoverd/licenses"
-    assert {path.name for path in notices.iterdir()} == inside
+    # Only Debian's GCC comes with a copyright file; the runtime library exception asks for none.
+    assert {path.name for path in notices.iterdir()} == inside - {"gcc"}
 
 
 def test_a_cluster_of_it_takes_over(program):
