@@ -74,6 +74,11 @@ def test_why_lists_planned_work_and_failures_newest_first(cluster):
     w1 = cluster.start().owned("alpha").all_ready().w1
     assert w1.ask("move", "web", "beta", "--wait").returncode == DONE
     assert w1.ask("restart", "web").returncode == DONE
+    # The journal is written after the answer is sent, and a killed daemon loses the unwritten end.
+    until(
+        lambda: [o["to"] for o in result(w1, "why --all")["outages"]] == ["beta", "beta", "alpha"],
+        "the journal has the end of the restart",
+    )
     cluster.beta.kill()
     cluster.owned("alpha")
     assert w1.ask("stop", "web").returncode == DONE
