@@ -4,14 +4,15 @@ project('failoverd', 'c',
   version: '0.10.0',
   license: 'Apache-2.0',
   meson_version: '>=0.64.0',
-  default_options: ['c_std=c11', 'warning_level=2', 'buildtype=debugoptimized', 'b_ndebug=false',
+  # The language is C23, which Debian 12's meson and compilers know only by the name c2x.
+  default_options: ['c_std=c2x', 'warning_level=2', 'buildtype=debugoptimized', 'b_ndebug=false',
     'b_pie=true'],
 )
 
 add_project_arguments('-D_GNU_SOURCE', '-DFAILOVERD_VERSION="' + meson.project_version() + '"',
   language: 'c')
 if host_machine.system() == 'windows'
-  # Windows 10 and newer. The functions of printf are those of C11, and formats are checked as such.
+  # Windows 10 and newer. The printf functions are those of ISO C, and formats are checked as such.
   add_project_arguments('-D_WIN32_WINNT=0x0A00', '-DWIN32_LEAN_AND_MEAN',
     '-D__USE_MINGW_ANSI_STDIO=1', '-D__printf__=__gnu_printf__', language: 'c')
   # assert() is not known to end the program there.
@@ -19,6 +20,14 @@ if host_machine.system() == 'windows'
   add_project_link_arguments('-static', language: 'c')
 endif
 cc = meson.get_compiler('c')
+# The project is developed with GCC 16. Older compilers are accepted back to those of Debian 12,
+# because a distribution builds its packages, and the Windows program, with its own compilers.
+oldest_compilers = {'gcc': '12', 'clang': '14'}
+oldest_compiler = oldest_compilers.get(cc.get_id(), '0')
+if cc.version().version_compare('<' + oldest_compiler)
+  error('@0@ @1@ is too old: install version @2@ or newer, and name it in CC'.format(
+    cc.get_id(), cc.version(), oldest_compiler))
+endif
 add_project_arguments(cc.get_supported_arguments(
   '-Wpedantic', '-Wconversion', '-Wshadow', '-Wswitch-enum', '-Wmissing-prototypes',
   '-Wstrict-prototypes', '-Wvla', '-Wformat=2', '-Wundef'),

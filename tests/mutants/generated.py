@@ -95,7 +95,7 @@ class Test(NamedTuple):
 
 def compile_all(build: Build, files: list[str], sites: list[Site], known: set) -> pathlib.Path:
     """One object with all mutants whose keys are not `known`."""
-    options = ["-std=gnu11", "-D_GNU_SOURCE", f"-I{HERE}", f"-I{build.directory}"]
+    options = ["-std=gnu2x", "-D_GNU_SOURCE", f"-I{HERE}", f"-I{build.directory}"]
     sources = {
         file.replace("/", "_"): Rewriter(HERE, file, options, sites).rewrite() for file in files
     }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Formats are those of C11; the compiler takes `printf` in an attribute for an older one. */
+/* Formats are those of ISO C; the compiler takes `printf` in an attribute for an older one. */
 #include <float.h>
 #include <math.h>
 #include <stddef.h>
