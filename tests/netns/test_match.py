@@ -204,6 +204,9 @@ def test_a_private_key_of_another_certificate_is_reported(make, place):
     cluster.boot()
     wait_quiet(cluster)
     since = boottime()
+    # The daemon can read the key while openssl has emptied it. The later reason is logged, too.
+    (beta / "app.key").write_bytes(b"")
+    cluster.wait_log("beta", "app.key: no private key in PEM or DER form", since)
     subprocess.run(
         ["openssl", "genpkey", "-algorithm", "ed25519", "-out", beta / "app.key"],
         check=True,

@@ -383,6 +383,20 @@ static uint16_t expiring(const struct census *census, uint16_t warn_days)
 	return set;
 }
 
+/* The trouble that the problem in this host's content explains. */
+static enum match_trouble trouble_of(const struct match_content *content)
+{
+	return content->state == MATCH_READ ? TROUBLE_ODD : TROUBLE_UNREADABLE;
+}
+
+/* Only the node itself knows its problem, or the outline of its registry key. */
+static void log_problem(struct matcher *matcher, const struct match_item *item)
+{
+	if (item->is_ours && item->content.problem[0] != '\0')
+		log_write(matcher->settings.log, LEVEL_WARNING, "match %s: %s", item->match->name,
+		          item->content.problem);
+}
+
 static void log_trouble(struct matcher *matcher, uint8_t match, enum match_trouble trouble)
 {
 	const struct match_item *item = &matcher->items[match];
@@ -390,11 +404,8 @@ static void log_trouble(struct matcher *matcher, uint8_t match, enum match_troub
 
 	if (matcher_sentence(matcher, match, trouble, sentence))
 		log_write(matcher->settings.log, LEVEL_WARNING, "%s", sentence);
-	/* Only the node itself knows its problem, or the outline of its registry key. */
-	if (trouble == (item->content.state == MATCH_READ ? TROUBLE_ODD : TROUBLE_UNREADABLE) &&
-	    item->is_ours && item->content.problem[0] != '\0')
-		log_write(matcher->settings.log, LEVEL_WARNING, "match %s: %s", item->match->name,
-		          item->content.problem);
+	if (trouble == trouble_of(&item->content))
+		log_problem(matcher, item);
 }
 
 static bool is_in_order(const struct match_item *item)
@@ -566,7 +577,14 @@ static void take(struct matcher *matcher, struct match_item *item,
 	    known->ends_ms == content->ends_ms && strcmp(known->problem, content->problem) == 0 &&
 	    memcmp(known->digest, content->digest, CONTENT_BYTES) == 0)
 		return;
+	/* A trouble that goes on is not logged again, so a new reason for it is logged here. */
+	const bool is_new_reason = item->is_known && known->state == content->state &&
+	                           strcmp(known->problem, content->problem) != 0 &&
+	                           item->troubles[trouble_of(content)].nodes != 0;
+
 	item->content = *content;
+	if (is_new_reason)
+		log_problem(matcher, item);
 	item->is_known = true;
 	item->recipients = 0; /* the digests have changed, so no recipient has them */
 	item->is_changed = true;
