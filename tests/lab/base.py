@@ -3,6 +3,7 @@
 a verdict and a report at the end. cluster.py runs them in namespaces, loopback.py on this host.
 """
 
+import json
 import re
 import signal
 import subprocess
@@ -99,5 +100,10 @@ class Cluster:
             [
                 "== configuration\n" + self.configuration,
                 *(f"== log of {member.name}\n{self.log(member.name)}" for member in self._members),
+                *(
+                    f"== last status read from {member.name}\n{json.dumps(member.seen.json)}"
+                    for member in self._members
+                    if member.seen
+                ),
             ]
         )
