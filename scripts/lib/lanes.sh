@@ -96,26 +96,12 @@ await_one() {
 	done
 }
 
-# has_room COUNT PART: whether PART may start now. One part more than COUNT may run if one of them
-# is in the array `mostly_idle`.
-has_room() {
-	local part
-	[ ${#pids[@]} -ge "$1" ] || return 0
-	[ ${#pids[@]} -eq "$1" ] || return 1
-	for part in "$2" "${!pids[@]}"; do
-		[[ " ${mostly_idle[*]} " != *" $part "* ]] || return 0
-	done
-	return 1
-}
-
 # lanes COUNT PART...: in the order given, so many at a time.
 lanes() {
 	local count=$1 part
 	shift
 	for part in "$@"; do
-		until has_room "$count" "$part"; do
-			await_one
-		done
+		[ ${#pids[@]} -lt "$count" ] || await_one
 		rm -f "$logs/$part".{counts,skipped}
 		: >"$logs/$part.log"
 		launch "$part"

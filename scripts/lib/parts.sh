@@ -18,8 +18,6 @@ computing_release=(mutants packages "${computing_ci[@]}" fuzz contracts search o
 waiting_release=(netns keepalived routed systemd domain witness mixed services ansible windows
 	windows-sweeps program versions injection drivers chaos unit powershell)
 alone_release=(sanitizers sanitizers-program gate_silence netns-alone)
-# These parts wait for timeouts most of the time, so one of them may run beside two other parts.
-mostly_idle_release=(windows windows-sweeps versions injection chaos)
 
 computing_long=(packages search sim generated_mutants contracts model unit-pure)
 alone_long=(unit sanitizers-program chaos netns netns-alone drivers services vm stores agents
