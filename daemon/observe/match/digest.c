@@ -51,6 +51,29 @@ const char *match_path(const struct config_match *match)
 	                                        : NULL;
 }
 
+const char *match_subject(const struct config_match *match)
+{
+	return match->file[0] != '\0'              ? match->file
+	       : match->glob[0] != '\0'            ? match->glob
+	       : match->version[0] != '\0'         ? match->version
+	       : match->file_version[0] != '\0'    ? match->file_version
+	       : match->certificate[0] != '\0'     ? match->certificate
+	       : match->registry[0] != '\0'        ? match->registry
+	       : match->service_account[0] != '\0' ? match->service_account
+	                                           : match->command.words;
+}
+
+static const int64_t DAY_MS = 24LL * 60 * 60 * 1000;
+
+uint16_t match_days_until(int64_t ends_ms)
+{
+	if (ends_ms == INT64_MAX)
+		return MATCH_DAYS_NONE;
+	const int64_t left = ends_ms - wall_clock_s() * 1000;
+	const int64_t days = left <= 0 ? 0 : (left + DAY_MS - 1) / DAY_MS;
+	return days < MATCH_DAYS_NONE ? (uint16_t)days : MATCH_DAYS_NONE - 1;
+}
+
 /* The digest function that is used for files. */
 static void match_digest_of(const void *bytes, size_t length, uint8_t digest[CONTENT_BYTES])
 {

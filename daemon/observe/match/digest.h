@@ -47,6 +47,11 @@ struct match_sample {
 /* Returns the path of `file`, `glob`, `file_version` or `certificate`, or NULL for other kinds of
  * match. */
 const char *match_path(const struct config_match *match);
+/* Returns the path, name or program that messages use for what the match compares. */
+const char *match_subject(const struct config_match *match);
+/* Returns the days, rounded up, until a certificate's `ends_ms`: 0 if it has expired, and
+ * MATCH_DAYS_NONE if it never does. */
+uint16_t match_days_until(int64_t ends_ms);
 /* Returns whether the name fits the pattern, in which `*` matches any characters and `?` any one
  * character. */
 bool match_name_fits(const char *pattern, const char *name);

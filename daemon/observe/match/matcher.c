@@ -13,7 +13,6 @@
 #include "config/match.h"
 #include "config/text.h"
 #include "daemon/base/timer.h"
-#include "daemon/base/wall_clock.h"
 #include "daemon/observe/match/scanner.h"
 #include "daemon/platform/service_check.h"
 #include "daemon/run/account.h"
@@ -45,16 +44,6 @@ struct matcher {
 
 static const struct span REPEAT = {1000000000LL};
 static const struct span STALE = {10 * 1000000000LL};
-static const int64_t DAY_MS = 24LL * 60 * 60 * 1000;
-
-static uint16_t days_until(int64_t ends_ms)
-{
-	if (ends_ms == INT64_MAX)
-		return MATCH_DAYS_NONE;
-	const int64_t left = ends_ms - wall_clock_s() * 1000;
-	const int64_t days = left <= 0 ? 0 : (left + DAY_MS - 1) / DAY_MS;
-	return days < MATCH_DAYS_NONE ? (uint16_t)days : MATCH_DAYS_NONE - 1;
-}
 
 /* Adds a digest for each other node of the role that is heard; returns those members. */
 static uint16_t add_digests(const struct matcher *matcher, const struct match_item *item,
@@ -102,7 +91,7 @@ static uint16_t heard_nodes(const struct matcher *matcher, const struct match_it
 /* Renews the report of this host if its content or its recipients have changed. */
 static void make_report(struct matcher *matcher, struct match_item *item, struct instant now)
 {
-	const uint16_t days = days_until(item->content.ends_ms);
+	const uint16_t days = match_days_until(item->content.ends_ms);
 	const bool is_read = item->content.state == MATCH_READ;
 
 	/* Each repetition rebuilds the report, too: a recipient may have changed its key. */
@@ -280,18 +269,6 @@ static const char *list(const struct matcher *matcher, uint8_t match, uint16_t n
 	return out;
 }
 
-static const char *subject_of(const struct config_match *match)
-{
-	return match->file[0] != '\0'              ? match->file
-	       : match->glob[0] != '\0'            ? match->glob
-	       : match->version[0] != '\0'         ? match->version
-	       : match->file_version[0] != '\0'    ? match->file_version
-	       : match->certificate[0] != '\0'     ? match->certificate
-	       : match->registry[0] != '\0'        ? match->registry
-	       : match->service_account[0] != '\0' ? match->service_account
-	                                           : match->command.words;
-}
-
 static void describe_expiry(const struct match_item *item, const struct match_report *report,
                             const char *names, char *out)
 {
@@ -330,7 +307,7 @@ bool matcher_sentence(const struct matcher *matcher, uint8_t match, enum match_t
 {
 	enum { NAMES_BYTES = 160 };
 	const struct match_item *item = &matcher->items[match];
-	const char *name = item->match->name, *subject = subject_of(item->match);
+	const char *name = item->match->name, *subject = match_subject(item->match);
 	const uint16_t nodes = item->troubles[trouble].nodes;
 	const struct match_report *ends;
 	char odd[NAMES_BYTES], good[NAMES_BYTES];
