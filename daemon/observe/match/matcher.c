@@ -554,7 +554,7 @@ static void take(struct matcher *matcher, struct match_item *item,
 	    known->ends_ms == content->ends_ms && strcmp(known->problem, content->problem) == 0 &&
 	    memcmp(known->digest, content->digest, CONTENT_BYTES) == 0)
 		return;
-	/* A trouble that goes on is not logged again, so a new reason for it is logged here. */
+	/* note_troubles logs a failure only once, so log here if its reason has changed. */
 	const bool is_new_reason = item->is_known && known->state == content->state &&
 	                           strcmp(known->problem, content->problem) != 0 &&
 	                           item->troubles[trouble_of(content)].nodes != 0;
