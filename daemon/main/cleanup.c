@@ -42,7 +42,8 @@ struct cleanup {
 	unsigned done;                /* the number of things that were stopped */
 	struct host *host;            /* owned; NULL: no configuration was read */
 	struct error doubt;           /* why an expired entry was left alone; CODE_OK if none was */
-	struct error port; /* says that the member's port is in use; CODE_OK if it is not */
+	/* says that the member's port or state directory is in use; CODE_OK if neither is */
+	struct error in_use;
 };
 
 static void print_line(void *context, const char *line)
@@ -240,7 +241,7 @@ static enum code end_resources(struct cleanup *cleanup, struct span force_for, s
 	    .run_dir = cleanup->options->run_dir,
 	    .memory = cleanup->memory,
 	    .force_for = force_for,
-	    .is_recorded_only = cleanup->port.code != CODE_OK,
+	    .is_recorded_only = cleanup->in_use.code != CODE_OK,
 	    .report = print_line,
 	    .context = cleanup,
 	};
@@ -249,20 +250,33 @@ static enum code end_resources(struct cleanup *cleanup, struct span force_for, s
 	return code;
 }
 
+/* Sets cleanup->in_use. This run directory has no daemon any more, so a daemon that has the
+ * member's port or state directory uses another run directory. */
+static void find_other_daemon(struct cleanup *cleanup)
+{
+	const struct options *options = cleanup->options;
+	/* With --config alone, the default state directory may belong to another cluster. */
+	const bool knows_state =
+	    option_is_set(options, &option_state_dir) || !option_is_set(options, &option_config);
+
+	if (cleanup->host != NULL)
+		(void)exclusion_await_ports(&cleanup->host->config, &cleanup->in_use);
+	if (cleanup->in_use.code == CODE_OK && knows_state)
+		(void)exclusion_lock_state(options->state_dir, &cleanup->in_use);
+}
+
 static enum code end_all(struct cleanup *cleanup, struct error *error)
 {
 	if (end_worker(cleanup, error) != CODE_OK)
 		return error->code;
 	read_config(cleanup, false);
-	/* This run directory has no daemon any more, so a daemon with the port uses another one. */
-	if (cleanup->host != NULL)
-		(void)exclusion_await_ports(&cleanup->host->config, &cleanup->port);
+	find_other_daemon(cleanup);
 	enum code code = end_resources(cleanup, (struct span){0}, error);
-	if (code == CODE_OK && cleanup->port.code != CODE_OK)
-		return error_set(error, cleanup->port.code,
+	if (code == CODE_OK && cleanup->in_use.code != CODE_OK)
+		return error_set(error, cleanup->in_use.code,
 		                 "%s, perhaps by a daemon with another --run-dir, so only what is "
 		                 "recorded in %s was stopped. Stop that process and try again",
-		                 cleanup->port.text, cleanup->options->run_dir);
+		                 cleanup->in_use.text, cleanup->options->run_dir);
 	if (code == CODE_OK && cleanup->memory != NULL)
 		shared_memory_release(cleanup->memory);
 	/* The gate is removed last: until then it silences whatever could not be stopped. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Excludes a second daemon by the member's port and by the lock file of the run directory.
+ * Excludes a second daemon by the member's port, by the lock file of the run directory, and by a
+ * lock on the state directory.
  */
 #include "daemon/main/exclusion.h"
 
@@ -115,7 +116,19 @@ static enum code try_lock(const char *run_dir, const struct config *config, stru
 	return code;
 }
 
-enum code exclusion_lock(const char *run_dir, const struct config *config, struct error *error)
+enum code exclusion_lock_state(const char *state_dir, struct error *error)
+{
+	const struct instant end = wait_deadline(span_ms(WAIT_MS));
+	struct error why;
+
+	while (platform_lock_directory(state_dir, true, &why) != CODE_OK)
+		if (!wait_again(end, PAUSE_MS))
+			return error_set(error, why.code, "the state directory %s", why.text);
+	return CODE_OK;
+}
+
+enum code exclusion_lock(const char *run_dir, const char *state_dir, const struct config *config,
+                         struct error *error)
 {
 	const struct instant end = wait_deadline(span_ms(WAIT_MS));
 	enum code code;
@@ -123,5 +136,12 @@ enum code exclusion_lock(const char *run_dir, const struct config *config, struc
 	while ((code = try_lock(run_dir, config, error)) == CODE_EXISTS &&
 	       wait_again(end, PAUSE_MS))
 		continue;
-	return code;
+	if (code != CODE_OK)
+		return code;
+	/* A guard that has leases to enforce must neither wait nor be refused. */
+	if (may_continue_daemon(run_dir))
+		return platform_lock_directory(state_dir, false, error);
+	/* The worker reports it if the directory cannot be created. */
+	(void)file_make_directory(state_dir, 0700, &(struct error){0});
+	return exclusion_lock_state(state_dir, error) == CODE_OK ? CODE_OK : already_runs(error);
 }

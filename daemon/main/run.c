@@ -195,7 +195,7 @@ static enum exit_code run_guard(struct host *host, const struct options *options
 	enum code code = file_make_directory(options->run_dir, 0755, &error);
 
 	if (code == CODE_OK)
-		code = exclusion_lock(options->run_dir, config, &error);
+		code = exclusion_lock(options->run_dir, options->state_dir, config, &error);
 	if (code != CODE_OK) {
 		host_close(host);
 		return refuse_start(&error);

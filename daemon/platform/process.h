@@ -98,6 +98,12 @@ uint64_t platform_own_user(void);
  * lock it, too. */
 enum code platform_lock(const char *path, struct error *error);
 
+/* Marks the directory `path` as in use for as long as this process runs its current program. Writes
+ * nothing, so it does not wait for a frozen file system. With `is_exclusive`, returns CODE_EXISTS
+ * and leaves no mark if another process has marked the directory. Returns CODE_OK in all other
+ * cases, also if the directory is missing or cannot be marked, as on Windows. */
+enum code platform_lock_directory(const char *path, bool is_exclusive, struct error *error);
+
 /* Checks whether some process has the lock; changes nothing. Returns CODE_EXISTS if so, CODE_OK if
  * not or if there is no such file, and CODE_DENIED or CODE_SYSTEM if that is unknown. */
 enum code platform_check_lock(const char *path, struct error *error);

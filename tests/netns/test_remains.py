@@ -340,6 +340,32 @@ def test_a_command_with_another_run_directory_leaves_the_daemon_alone(make, word
     cluster.probe("web").wait_owner("alpha", after=since)
 
 
+@pytest.mark.parametrize("command", ["run", "cleanup"])
+@pytest.mark.parametrize("edit", ["address", "port", "copy"])
+def test_another_run_directory_and_an_edited_file_leave_the_daemon_alone(make, command, edit):
+    """The edit gives the member another endpoint, so the running daemon's port looks free."""
+    cluster = make(timing="lan", roles=[Role("web", "10.77.0.100/24")]).boot()
+    alpha, own = cluster.members["alpha"], cluster.switch.ports["alpha"][0].ipv4
+    file = alpha.places["config"]
+    applied = file.with_name(f"{file.name}.applied")
+    before, was_applied = file.read_text(), applied.read_text()
+    if edit == "port":
+        after = re.sub(r"(?m)^port .*\n", "", before).replace("[cluster]", "[cluster]\nport = 7361")
+    else:
+        after = before.replace(f"= {own}\n", "= 10.77.0.77\n")
+    assert after != before
+    trial = file.with_name("trial.ini") if edit == "copy" else file
+    trial.write_text(after)
+    other = alpha.directory / "other"
+    files = ["--config", trial, *alpha.options("key", "state-dir"), "--run-dir", other]
+    code, text = alpha.host.run(["timeout", "20", alpha.binary, command, *files])
+    file.write_text(before)
+    assert code == 1 and "in use by another process" in text, text
+    assert "removed" not in text and "gate" not in text, text
+    assert applied.read_text() == was_applied
+    cluster.probe("web").wait_owner("alpha", after=boottime())
+
+
 def try_another_run_directory(cluster):
     """Runs alpha's daemon once with another run directory, as a trial by hand does, and stops it.
     Returns that directory."""

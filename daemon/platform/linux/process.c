@@ -161,6 +161,23 @@ enum code platform_lock(const char *path, struct error *error)
 	return CODE_OK; /* the lock file stays open until this process exits */
 }
 
+/* A directory can only be opened for reading, and so only gets read locks. Each process takes its
+ * lock before it looks for others, so of two processes at least one sees the other. */
+enum code platform_lock_directory(const char *path, bool is_exclusive, struct error *error)
+{
+	struct flock own = lock_of(LOCKED_BYTE), other = lock_of(LOCKED_BYTE);
+	const int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+	if (fd < 0)
+		return CODE_OK;
+	own.l_type = F_RDLCK;
+	(void)fcntl(fd, F_OFD_SETLK, &own);
+	if (!is_exclusive || fcntl(fd, F_OFD_GETLK, &other) != 0 || other.l_type == F_UNLCK)
+		return CODE_OK; /* the directory stays open until this process exits */
+	(void)close(fd);
+	return error_set(error, CODE_EXISTS, "%s is in use by another process", path);
+}
+
 enum code platform_become(const char *program, char *const argv[], struct error *error)
 {
 	char own[PATH_MAX] = "", path[2 * PATH_MAX];

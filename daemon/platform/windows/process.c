@@ -216,6 +216,14 @@ enum code platform_lock(const char *path, struct error *error)
 	return CODE_OK; /* the file stays open until this process exits */
 }
 
+/* LockFileEx does not lock directories, and a sharing mode would conflict with virus scanners and
+ * backup programs. So only the member's port excludes a daemon with another run directory. */
+enum code platform_lock_directory(const char *path, bool is_exclusive, struct error *error)
+{
+	(void)path, (void)is_exclusive, (void)error;
+	return CODE_OK;
+}
+
 /* Returns a job that kills its processes, but not their children, when this process exits. */
 static HANDLE make_tie(void)
 {

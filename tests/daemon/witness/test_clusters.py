@@ -82,6 +82,15 @@ def _pair(tmp_path, witness, adopt):
     return lambda name: adopt(Pair(tmp_path, name, witness))
 
 
+def test_a_second_witness_with_the_same_state_directory_is_refused(witness):
+    """Without a cluster, no port shows that the first witness runs."""
+    witness.start().ready()
+    files = [*witness.options("clusters", "key", "state-dir"), "--run-dir", witness.path / "other"]
+    result = witness.command("run", *files)
+    assert result.returncode == 1, result.stderr
+    assert f"{witness.places['state-dir']} is in use by another process" in result.stderr
+
+
 @pytest.mark.ci
 def test_two_clusters_get_the_votes_of_one_process(witness, pair):
     red, blue = pair("red"), pair("blue")
