@@ -87,6 +87,7 @@ running_sources = files(
   'observe/status/roles.c',
   'observe/status/status.c',
   'observe/status/voters.c',
+  'observe/yield_record.c',
   'privsep/permit.c',
   'privsep/privsep.c',
   'resource/engine/reannounce.c',

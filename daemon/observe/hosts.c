@@ -143,15 +143,6 @@ static void log_versions(struct hosts *hosts)
 	}
 }
 
-/* Whether another node could own the role, or does. */
-static bool has_other(const struct role_view *view, uint8_t self)
-{
-	for (uint8_t i = 0; i < view->candidate_count; i++)
-		if (view->candidates[i].member != self && candidate_is_ready(&view->candidates[i]))
-			return true;
-	return false;
-}
-
 static void refuse_for_clock(struct hosts *hosts, struct instant now)
 {
 	const struct config *config = hosts->settings.config;
@@ -166,8 +157,8 @@ static void refuse_for_clock(struct hosts *hosts, struct instant now)
 
 		if (is_wrong) {
 			member_view_role(hosts->settings.member, r, now, &view);
-			is_refused =
-			    view.claim == CLAIM_NONE && has_other(&view, config->setup.self);
+			is_refused = view.claim == CLAIM_NONE &&
+			             host_role_has_other_node(&view, config->setup.self);
 		}
 		if (is_refused == hosts->is_refused[r])
 			continue;

@@ -14,6 +14,12 @@ static bool is_prediction(unsigned source)
 	return source == FIT_INSTALLED || source == FIT_DRIVER || source == FIT_CHECK;
 }
 
+static bool is_difference(unsigned source)
+{
+	return source == FIT_MATCH || source == FIT_CLOCK || source == FIT_VERSION ||
+	       source == FIT_YIELDED;
+}
+
 static bool counts(const struct host_role *role, unsigned source)
 {
 	return role->unfit[source][0] != '\0' && (role->stands_back || !is_prediction(source));
@@ -49,10 +55,26 @@ bool host_role_lacks_only(const struct host_role *role, enum fitness_source sour
 bool host_role_only_yields(const struct host_role *role)
 {
 	for (unsigned i = 0; i < FITNESS_SOURCES; i++)
-		if (counts(role, i) && i != FIT_CLOCK && i != FIT_VERSION &&
-		    (i != FIT_MATCH || !role->is_last_resort))
+		if (counts(role, i) &&
+		    (!is_difference(i) || (i == FIT_MATCH && !role->is_last_resort)))
 			return false;
 	return host_role_why(role)[0] != '\0';
+}
+
+bool host_role_differs(const struct host_role *role)
+{
+	for (unsigned i = 0; i < FITNESS_SOURCES; i++)
+		if (is_difference(i) && counts(role, i))
+			return true;
+	return false;
+}
+
+bool host_role_has_other_node(const struct role_view *view, uint8_t self)
+{
+	for (uint8_t i = 0; i < view->candidate_count; i++)
+		if (view->candidates[i].member != self && candidate_is_ready(&view->candidates[i]))
+			return true;
+	return false;
 }
 
 bool host_role_is_doubted(const struct host_role *role)

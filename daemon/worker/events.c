@@ -450,6 +450,7 @@ static void arm_deadline(uv_prepare_t *prepare)
 	struct daemon *daemon = prepare->data;
 
 	hosts_turn(&daemon->hosts, platform_now());
+	yield_record_turn(&daemon->yield_record, platform_now());
 	standby_report(daemon->standby);
 	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
 		weigh_predictions(daemon, r);

@@ -27,6 +27,7 @@
  *   │  ├─ journal              what happened, for `history` and `why`; command_log adds to it
  *   │  ├─ matcher              what should be the same on all nodes of a role
  *   │  ├─ hosts                wall clocks and versions of the members
+ *   │  ├─ yield_record         the roles that the previous worker left to other nodes
  *   │  ├─ fault_news           the faults that each member observes
  *   │  ├─ mtu_prober           whether the networks carry long datagrams
  *   │  ├─ copies               of replicated data
@@ -67,6 +68,7 @@
 #include "daemon/io/net.h"
 #include "daemon/observe/fault_news.h"
 #include "daemon/observe/hosts.h"
+#include "daemon/observe/yield_record.h"
 #include "daemon/observe/match/matcher.h"
 #include "daemon/observe/mtu_prober.h"
 #include "daemon/observe/notify/notifier.h"
@@ -163,6 +165,7 @@ struct daemon {
 	struct recorder *recorder;       /* owned; NULL if recording is off */
 	struct matcher *matcher;         /* owned; NULL if nothing is compared between nodes */
 	struct hosts hosts;
+	struct yield_record yield_record;
 	struct fault_news fault_news;
 	struct mtu_prober mtu_prober;
 	struct instant finding_at; /* when the status is next evaluated for the other members */

@@ -342,6 +342,23 @@ static enum code open_news(struct daemon *daemon, struct error *error)
 	return matcher_open(&daemon->matcher, &matcher, error);
 }
 
+static enum code open_yield_record(struct daemon *daemon, struct error *error)
+{
+	const struct yield_record_settings settings = {
+	    .config = &daemon->config,
+	    .member = &daemon->member,
+	    .roles = daemon->roles,
+	    .matcher = daemon->matcher,
+	    .handover = daemon->handover,
+	    .context = daemon,
+	    .fitness = events_fitness,
+	};
+
+	(void)error;
+	yield_record_open(&daemon->yield_record, &settings, platform_now());
+	return CODE_OK;
+}
+
 static enum code open_journal(struct daemon *daemon, struct error *error)
 {
 	const struct setup *setup = &daemon->config.setup;
@@ -672,6 +689,7 @@ enum code wiring_open(struct daemon *daemon, enum wiring_phase phase, struct err
 	    {BEFORE_RUNNER, open_unfencer},
 	    {BEFORE_RUNNER, events_open_copies},
 	    {AFTER_RUNNER, open_news},
+	    {AFTER_RUNNER, open_yield_record},
 	    {AFTER_RUNNER, open_notifier},
 	    {AFTER_RUNNER, open_states},
 	    {AFTER_RUNNER, open_self_check},

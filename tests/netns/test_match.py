@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What differs between the nodes of a role is reported before a takeover fails because of it."""
 
+import fcntl
 import json
 import shutil
 import subprocess
@@ -216,6 +217,83 @@ def test_a_private_key_of_another_certificate_is_reported(make, place):
     cluster.wait_log("beta", "app.key: the private key does not belong to the certificate", since)
     shutil.copy(cluster.members["alpha"].directory / "etc" / "app.key", beta)
     wait_quiet(cluster)
+
+
+def replace_worker(cluster, name, how):
+    """Returns when the new worker answers."""
+    since = boottime()
+    if how == "reload":
+        cluster.must(name, "reload")
+    else:
+        cluster.members[name].daemon.kill_worker()
+    cluster.wait_log(name, "joined as incarnation", since)
+
+
+@pytest.mark.parametrize("how", ["reload", "kill"])
+def test_a_node_with_a_wrong_key_stays_unready_until_its_new_worker_has_checked(make, place, how):
+    """Commands run one at a time, so the key is checked only when the command has answered."""
+    about = {"role": "web", "user": "root", "interval": "1s"}
+    cluster = make(
+        timing="lan",
+        roles=[Role("web", WEB)],
+        sections={
+            ("match", "slow"): {**about, "command": f"/usr/bin/flock {place}/hold /bin/true"},
+            ("match", "tls"): {
+                **about,
+                "certificate": place / "app.pem",
+                "private_key": place / "app.key",
+                "on_mismatch": "not_ready",
+            },
+        },
+    )
+    give_place(cluster, place)
+    make_certificate(cluster, "alpha", 90)
+    alpha, beta = (cluster.members[name].directory / "etc" for name in cluster.nodes)
+    shutil.copy(alpha / "app.pem", beta)
+    (beta / "app.key").write_bytes(b"")
+    cluster.boot()
+    wait_told(cluster, "match tls", "cannot be used on beta")
+    cluster.wait_for(lambda: not cluster.status("alpha").is_ready("web", "beta"), "beta yields")
+    since = boottime()
+    with open(beta / "hold", encoding="ascii") as hold:
+        fcntl.flock(hold, fcntl.LOCK_EX)
+        replace_worker(cluster, "beta", how)
+        assert cluster.holds_for(5, lambda: not cluster.status("alpha").is_ready("web", "beta"))
+        assert cluster.command("beta", "move", "web", "beta")[0] != 0
+    cluster.wait_log("beta", "app.key: no private key", since)
+    assert cluster.said_anywhere("match tls: the reachable nodes agree again", since) == []
+    shutil.copy(alpha / "app.key", beta)
+    wait_quiet(cluster)
+    cluster.must("alpha", "move", "web", "beta", "--wait")
+
+
+@pytest.mark.parametrize("what", ["file", "clock"])
+def test_a_node_that_differs_gets_no_role_by_a_reload(make, place, what):
+    """A new worker has not heard the other nodes yet, and so has nothing to compare with."""
+    keys = {"role": "web", "file": place / "app.conf", "on_mismatch": "not_ready"}
+    cluster = make(
+        timing="lan",
+        roles=[Role("web", WEB)],
+        settings={"clock_refuse": "60s"},
+        sections={("match", "keys"): keys},
+    )
+    give_place(cluster, place)
+    cluster.give_wall_clock("beta")
+    write(cluster, "same", "alpha", "beta")
+    cluster.boot()
+    wait_quiet(cluster)
+    if what == "file":
+        write(cluster, "other", "beta")
+    else:
+        cluster.set_wall_clock("beta", 90)
+    cluster.wait_for(lambda: not cluster.status("alpha").is_ready("web", "beta"), "beta yields")
+    for _ in range(3):
+        replace_worker(cluster, "beta", "reload")
+        assert cluster.command("beta", "move", "web", "beta")[0] != 0
+        assert cluster.holds_for(1, lambda: not cluster.status("alpha").is_ready("web", "beta"))
+    replace_worker(cluster, "beta", "reload")
+    cluster.power_off("alpha")
+    cluster.wait_up("web", "beta")
 
 
 @pytest.mark.keys(cluster="clock_refuse")

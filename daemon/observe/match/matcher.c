@@ -568,12 +568,15 @@ static void take(struct matcher *matcher, struct match_item *item,
 	timer_set(matcher->judges, (struct span){0});
 }
 
-/* Takes a file's content. A certificate counts as unreadable if its private key is unusable. */
+/* Takes a file's content. A certificate is not reported before its private key has been checked,
+ * and counts as unreadable if that key is unusable. */
 static void take_file(struct matcher *matcher, struct match_item *item,
                       const struct match_content *found)
 {
 	struct match_content content = *found;
 
+	if (content.state == MATCH_READ && has_key(item) && !item->is_key_checked)
+		return;
 	if (content.state == MATCH_READ && item->key_problem[0] != '\0') {
 		content.state = MATCH_UNREADABLE;
 		memcpy(content.problem, item->key_problem, sizeof content.problem);
@@ -611,12 +614,14 @@ static void take_output(struct matcher *matcher, struct match_item *item,
 			return; /* the file has changed meanwhile */
 		item->certificate.content = *content;
 		item->certificate.has_content = true;
-		take_file(matcher, item, content);
 	} else if (has_key(item)) {
 		memcpy(item->key_problem, content->problem, sizeof item->key_problem);
+		item->is_key_checked = true;
 	} else {
 		take(matcher, item, content);
 	}
+	if (item->certificate.has_content)
+		take_file(matcher, item, &item->certificate.content);
 }
 
 static void command_ended(void *context, const struct match_content *content)

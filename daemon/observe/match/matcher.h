@@ -40,6 +40,7 @@ struct match_item {
 	/* The following fields describe what this host has. */
 	bool is_known;
 	struct match_content content;
+	bool is_key_checked;                /* this worker has checked the private key */
 	char key_problem[ERROR_TEXT_BYTES]; /* what is wrong with the private key, or "" */
 	struct instant due;                 /* when the match's command runs next */
 	struct account account;             /* the account that runs the command */

@@ -160,6 +160,7 @@ static void add_unfit(cJSON *json, const struct status_sources *from)
 		char sentence[NAME_BYTES + HOST_ROLE_WHY_BYTES + sizeof ": "];
 
 		own.unfit[FIT_MATCH][0] = own.unfit[FIT_VERSION][0] = '\0';
+		own.unfit[FIT_YIELDED][0] = '\0';
 		if (host_role_why(&own)[0] == '\0' || !setup_role_lists(role, setup->self))
 			continue;
 		(void)snprintf(sentence, sizeof sentence, "%.*s: %.*s", NAME_BYTES, role->name,

@@ -1,0 +1,105 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The hand-over record has an entry for each role that this node yields. The entry holds the
+ * version of failoverd that wrote it, since an upgrade is the remedy for an outdated version.
+ */
+#include "daemon/observe/yield_record.h"
+
+#include <string.h>
+
+#include "daemon/base/version.h"
+
+enum {
+	/* A new worker hears the other members within one heartbeat, and hosts.c needs three
+	 * comparisons to judge a clock or a version. One more heartbeat may be lost. */
+	SETTLING_HEARTBEATS = 5,
+	/* The nodes repeat the reports of their matches once a second, and one may be lost. */
+	REPORTS_MS = 2000,
+};
+
+static const char WHY[] = "this host differed from the other nodes before the daemon was reloaded "
+			  "or restarted, and the new comparison is not complete yet";
+
+static bool is_recorded(const struct yield_record *record, uint8_t role)
+{
+	const struct yield_record_settings *settings = &record->settings;
+	size_t length;
+	const void *version = handover_find(settings->handover, HANDOVER_YIELDS,
+	                                    settings->config->setup.roles[role].name, &length);
+
+	return length == strlen(failoverd_version) &&
+	       memcmp(version, failoverd_version, length) == 0;
+}
+
+/* Returns whether this host still has to read something that a binding match compares. */
+static bool has_pending_match(const struct yield_record_settings *settings, uint8_t role)
+{
+	for (uint8_t i = 0; i < settings->config->match_count; i++) {
+		const struct match_item *item = matcher_item(settings->matcher, i);
+
+		if (item->match->role == role && item->match->binds && item->is_ours &&
+		    !item->is_known)
+			return true;
+	}
+	return false;
+}
+
+/* A node yields only to another node that can own the role, so one candidate always remains. */
+static bool goes_on_yielding(const struct yield_record *record, uint8_t role, struct instant now)
+{
+	const struct yield_record_settings *settings = &record->settings;
+	const struct setup *setup = &settings->config->setup;
+	const struct instant settled = instant_plus(
+	    record->opened_at, span_times(setup->timing.heartbeat, SETTLING_HEARTBEATS));
+	struct role_view view;
+
+	member_view_role(settings->member, role, now, &view);
+	if (view.claim != CLAIM_NONE)
+		return false;
+	if (instant_before(now, settled))
+		return true;
+	return host_role_has_other_node(&view, setup->self) &&
+	       (instant_before(now, instant_plus(settled, span_ms(REPORTS_MS))) ||
+	        has_pending_match(settings, role));
+}
+
+void yield_record_open(struct yield_record *record, const struct yield_record_settings *settings,
+                       struct instant now)
+{
+	*record = (struct yield_record){.settings = *settings, .opened_at = now};
+	for (uint8_t r = 0; r < settings->config->setup.role_count; r++) {
+		if (!is_recorded(record, r))
+			continue;
+		record->recorded |= (uint64_t)1 << r;
+		if (goes_on_yielding(record, r, now))
+			settings->fitness(settings->context, r, FIT_YIELDED, WHY);
+	}
+}
+
+static void update_entry(struct yield_record *record, uint8_t role)
+{
+	const struct yield_record_settings *settings = &record->settings;
+	const char *name = settings->config->setup.roles[role].name;
+	const bool yields = host_role_differs(&settings->roles[role]);
+
+	if (yields == ((record->recorded >> role & 1) != 0))
+		return;
+	record->recorded ^= (uint64_t)1 << role;
+	if (yields)
+		handover_put(settings->handover, HANDOVER_YIELDS, name, failoverd_version,
+		             strlen(failoverd_version));
+	else
+		handover_remove(settings->handover, HANDOVER_YIELDS, name);
+}
+
+void yield_record_turn(struct yield_record *record, struct instant now)
+{
+	const struct yield_record_settings *settings = &record->settings;
+
+	for (uint8_t r = 0; r < settings->config->setup.role_count; r++) {
+		if (settings->roles[r].unfit[FIT_YIELDED][0] != '\0' &&
+		    !goes_on_yielding(record, r, now))
+			settings->fitness(settings->context, r, FIT_YIELDED, NULL);
+		update_entry(record, r);
+	}
+}
