@@ -68,6 +68,7 @@ running_sources = files(
   'observe/journal/reader.c',
   'observe/journal/recent.c',
   'observe/match/matcher.c',
+  'observe/match/sentence.c',
   'observe/mtu_prober.c',
   'observe/notify/notice.c',
   'observe/notify/notifier.c',

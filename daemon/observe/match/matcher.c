@@ -11,9 +11,9 @@
 #include <string.h>
 
 #include "config/match.h"
-#include "config/text.h"
 #include "daemon/base/timer.h"
 #include "daemon/observe/match/scanner.h"
+#include "daemon/observe/match/sentence.h"
 #include "daemon/platform/service_check.h"
 #include "daemon/run/account.h"
 #include "proto/wire/wire.h"
@@ -254,35 +254,6 @@ static void survey(const struct matcher *matcher, uint8_t match, struct instant 
 	}
 }
 
-/* Writes the nodes' names, separated by commas, and returns `out`. */
-static const char *list(const struct matcher *matcher, uint8_t match, uint16_t nodes, char *out,
-                        size_t size)
-{
-	const struct setup_role *role = role_of(matcher, match);
-
-	out[0] = '\0';
-	for (uint8_t i = 0; i < role->node_count; i++)
-		if ((nodes >> i & 1) != 0)
-			text_append_item(
-			    out, size, ", ",
-			    matcher->settings.config->setup.members[role->nodes[i]].name);
-	return out;
-}
-
-static void describe_expiry(const struct match_item *item, const struct match_report *report,
-                            const char *names, char *out)
-{
-	const unsigned days = report->days;
-	const char *name = item->match->name, *file = item->match->certificate;
-	if (days == 0)
-		(void)snprintf(out, MATCH_SENTENCE_BYTES,
-		               "match %s: certificate %s has expired on %s", name, file, names);
-	else
-		(void)snprintf(out, MATCH_SENTENCE_BYTES,
-		               "match %s: certificate %s expires within %u day%s on %s", name, file,
-		               days, days == 1 ? "" : "s", names);
-}
-
 /* The report of the node whose certificate expires first. */
 static const struct match_report *first_to_expire(const struct matcher *matcher, uint8_t match,
                                                   uint16_t nodes)
@@ -305,46 +276,14 @@ static const struct match_report *first_to_expire(const struct matcher *matcher,
 bool matcher_sentence(const struct matcher *matcher, uint8_t match, enum match_trouble trouble,
                       char out[MATCH_SENTENCE_BYTES])
 {
-	enum { NAMES_BYTES = 160 };
 	const struct match_item *item = &matcher->items[match];
-	const char *name = item->match->name, *subject = match_subject(item->match);
 	const uint16_t nodes = item->troubles[trouble].nodes;
-	const struct match_report *ends;
-	char odd[NAMES_BYTES], good[NAMES_BYTES];
+	const struct match_report *first = first_to_expire(matcher, match, nodes);
 
-	if (nodes == 0)
+	if (nodes == 0 || (trouble == TROUBLE_EXPIRES && first == NULL))
 		return false;
-	list(matcher, match, nodes, odd, sizeof odd);
-	list(matcher, match, item->verdict.good, good, sizeof good);
-	switch (trouble) {
-	case TROUBLE_ODD:
-		(void)snprintf(
-		    out, MATCH_SENTENCE_BYTES,
-		    item->match->differs
-			? "match %s: %s%.200s is the same on %s and on %s, and should differ"
-			: "match %s: %s%.200s on %s differs from that on %s",
-		    name, item->match->service_account[0] != '\0' ? "the account of " : "", subject,
-		    odd, good);
-		break;
-	case TROUBLE_MISSING:
-		(void)snprintf(out, MATCH_SENTENCE_BYTES, "match %s: %.200s is missing on %s", name,
-		               subject, odd);
-		break;
-	case TROUBLE_UNREADABLE:
-		(void)snprintf(out, MATCH_SENTENCE_BYTES,
-		               item->match->private_key[0] != '\0'
-		                   ? "match %s: certificate %.200s or its private key cannot be "
-		                     "used on %s: see the log there"
-		                   : "match %s: %.200s cannot be compared on %s: see the log there",
-		               name, subject, odd);
-		break;
-	case TROUBLE_EXPIRES:
-		ends = first_to_expire(matcher, match, nodes);
-		if (ends == NULL)
-			return false;
-		describe_expiry(item, ends, odd, out);
-		break;
-	}
+	match_sentence(&matcher->settings.config->setup, item, trouble,
+	               first != NULL ? first->days : 0, out);
 	return true;
 }
 
@@ -441,7 +380,8 @@ static void find_reason(const struct matcher *matcher, uint8_t match, const stru
 		return;
 	(void)snprintf(why, BINDING_WHY_BYTES, "match %s: this host fails the comparison with %s",
 	               item->match->name,
-	               list(matcher, match, item->verdict.good, good, sizeof good));
+	               match_node_names(&matcher->settings.config->setup, item, item->verdict.good,
+	                                good, sizeof good));
 }
 
 /* Whether this host would still yield if the nodes that agree with the owner were lost. */
