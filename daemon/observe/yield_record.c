@@ -1,17 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The hand-over record has an entry for each role that this node yields. The entry holds the
- * version of failoverd that wrote it, since an upgrade is the remedy for an outdated version.
+ * The hand-over record has an entry for each role that this node yields. A difference in the
+ * version needs no entry, because such a node hands over a role that it has got.
  */
 #include "daemon/observe/yield_record.h"
 
-#include <string.h>
-
-#include "daemon/base/version.h"
-
 enum {
 	/* A new worker hears the other members within one heartbeat, and hosts.c needs three
-	 * comparisons to judge a clock or a version. One more heartbeat may be lost. */
+	 * comparisons to judge a clock. One more heartbeat may be lost. */
 	SETTLING_HEARTBEATS = 5,
 	/* The nodes repeat the reports of their matches once a second, and one may be lost. */
 	REPORTS_MS = 2000,
@@ -20,15 +16,13 @@ enum {
 static const char WHY[] = "this host differed from the other nodes before the daemon was reloaded "
 			  "or restarted, and the new comparison is not complete yet";
 
-static bool is_recorded(const struct yield_record *record, uint8_t role)
+/* Returns whether the configuration has a rule by which this node could yield the role. */
+static bool has_rule(const struct config *config, uint8_t role)
 {
-	const struct yield_record_settings *settings = &record->settings;
-	size_t length;
-	const void *version = handover_find(settings->handover, HANDOVER_YIELDS,
-	                                    settings->config->setup.roles[role].name, &length);
-
-	return length == strlen(failoverd_version) &&
-	       memcmp(version, failoverd_version, length) == 0;
+	for (uint8_t i = 0; i < config->match_count; i++)
+		if (config->matches[i].role == role && config->matches[i].binds)
+			return true;
+	return config->clock_refuse.ns > 0;
 }
 
 /* Returns whether this host still has to read something that a binding match compares. */
@@ -44,6 +38,19 @@ static bool has_pending_match(const struct yield_record_settings *settings, uint
 	return false;
 }
 
+/* Returns whether another node of the role has not been heard yet, or has just started. */
+static bool has_unknown_node(const struct role_view *view, uint8_t self)
+{
+	for (uint8_t i = 0; i < view->candidate_count; i++) {
+		const struct candidate_view *node = &view->candidates[i];
+
+		if (node->member != self &&
+		    (!node->reachable || !node->known || unfit_is_transient(node->unfit)))
+			return true;
+	}
+	return false;
+}
+
 /* A node yields only to another node that can own the role, so one candidate always remains. */
 static bool goes_on_yielding(const struct yield_record *record, uint8_t role, struct instant now)
 {
@@ -54,9 +61,9 @@ static bool goes_on_yielding(const struct yield_record *record, uint8_t role, st
 	struct role_view view;
 
 	member_view_role(settings->member, role, now, &view);
-	if (view.claim != CLAIM_NONE)
+	if (view.claim != CLAIM_NONE || !has_rule(settings->config, role))
 		return false;
-	if (instant_before(now, settled))
+	if (instant_before(now, settled) && has_unknown_node(&view, setup->self))
 		return true;
 	return host_role_has_other_node(&view, setup->self) &&
 	       (instant_before(now, instant_plus(settled, span_ms(REPORTS_MS))) ||
@@ -68,7 +75,8 @@ void yield_record_open(struct yield_record *record, const struct yield_record_se
 {
 	*record = (struct yield_record){.settings = *settings, .opened_at = now};
 	for (uint8_t r = 0; r < settings->config->setup.role_count; r++) {
-		if (!is_recorded(record, r))
+		if (handover_find(settings->handover, HANDOVER_YIELDS,
+		                  settings->config->setup.roles[r].name, &(size_t){0}) == NULL)
 			continue;
 		record->recorded |= (uint64_t)1 << r;
 		if (goes_on_yielding(record, r, now))
@@ -80,14 +88,16 @@ static void update_entry(struct yield_record *record, uint8_t role)
 {
 	const struct yield_record_settings *settings = &record->settings;
 	const char *name = settings->config->setup.roles[role].name;
-	const bool yields = host_role_differs(&settings->roles[role]);
+	const struct host_role *known = &settings->roles[role];
+	const bool yields = known->unfit[FIT_MATCH][0] != '\0' ||
+	                    known->unfit[FIT_CLOCK][0] != '\0' ||
+	                    known->unfit[FIT_YIELDED][0] != '\0';
 
 	if (yields == ((record->recorded >> role & 1) != 0))
 		return;
 	record->recorded ^= (uint64_t)1 << role;
 	if (yields)
-		handover_put(settings->handover, HANDOVER_YIELDS, name, failoverd_version,
-		             strlen(failoverd_version));
+		handover_put(settings->handover, HANDOVER_YIELDS, name, "", 0);
 	else
 		handover_remove(settings->handover, HANDOVER_YIELDS, name);
 }

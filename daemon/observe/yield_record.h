@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Keeps a node from a role across a reload or a crash of its worker, if the node yields that role
- * because it differs from the others in a [match], its clock or its version. A new worker has
+ * because it differs from the others in a [match] or its clock. A new worker has
  * nothing to compare with yet. Without this record, it would offer the node for the role meanwhile.
  */
 #pragma once

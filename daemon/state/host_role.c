@@ -61,14 +61,6 @@ bool host_role_only_yields(const struct host_role *role)
 	return host_role_why(role)[0] != '\0';
 }
 
-bool host_role_differs(const struct host_role *role)
-{
-	for (unsigned i = 0; i < FITNESS_SOURCES; i++)
-		if (is_difference(i) && counts(role, i))
-			return true;
-	return false;
-}
-
 bool host_role_has_other_node(const struct role_view *view, uint8_t self)
 {
 	for (uint8_t i = 0; i < view->candidate_count; i++)

@@ -24,7 +24,7 @@ enum fitness_source {
 	FIT_MATCH,
 	FIT_CLOCK,
 	FIT_VERSION,
-	FIT_YIELDED, /* the previous worker had one of the last three objections */
+	FIT_YIELDED, /* the previous worker had the objection FIT_MATCH or FIT_CLOCK */
 	FIT_UNFENCING,
 	FIT_STANDBY, /* a `standby` command fails */
 	/* FIT_INSTALLED, FIT_DRIVER and FIT_CHECK only predict that a start would fail; see
@@ -71,8 +71,6 @@ bool host_role_lacks_only(const struct host_role *role, enum fitness_source sour
 /* Returns whether the only objection is that this node differs from the others in a [match], its
  * clock or its version. */
 bool host_role_only_yields(const struct host_role *role);
-/* Returns whether such a difference is among the objections. */
-bool host_role_differs(const struct host_role *role);
 /* Returns whether a node other than the member `self` owns the role, or could own it. */
 bool host_role_has_other_node(const struct role_view *view, uint8_t self);
 /* Returns whether any source predicts that a start of the role would fail. */

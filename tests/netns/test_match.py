@@ -267,16 +267,14 @@ def test_a_node_with_a_wrong_key_stays_unready_until_its_new_worker_has_checked(
     cluster.must("alpha", "move", "web", "beta", "--wait")
 
 
-@pytest.mark.parametrize("what", ["file", "clock"])
-def test_a_node_that_differs_gets_no_role_by_a_reload(make, place, what):
-    """A new worker has not heard the other nodes yet, and so has nothing to compare with."""
+def boot_with_odd_standby(make, place, what):
+    """Returns a cluster in which beta is not ready, because of a "file" or its "clock"."""
     keys = {"role": "web", "file": place / "app.conf", "on_mismatch": "not_ready"}
-    cluster = make(
-        timing="lan",
-        roles=[Role("web", WEB)],
-        settings={"clock_refuse": "60s"},
-        sections={("match", "keys"): keys},
-    )
+    rule = {
+        "file": {"sections": {("match", "keys"): keys}},
+        "clock": {"settings": {"clock_refuse": "60s"}},
+    }
+    cluster = make(timing="lan", roles=[Role("web", WEB)], **rule[what])
     give_place(cluster, place)
     cluster.give_wall_clock("beta")
     write(cluster, "same", "alpha", "beta")
@@ -287,13 +285,33 @@ def test_a_node_that_differs_gets_no_role_by_a_reload(make, place, what):
     else:
         cluster.set_wall_clock("beta", 90)
     cluster.wait_for(lambda: not cluster.status("alpha").is_ready("web", "beta"), "beta yields")
+    return cluster
+
+
+@pytest.mark.parametrize("reloaded", ["alpha", "beta"])
+@pytest.mark.parametrize("what", ["file", "clock"])
+def test_a_node_that_differs_gets_no_role_by_a_reload(make, place, what, reloaded):
+    """A new worker has not heard the other nodes yet, and so has nothing to compare with."""
+    cluster = boot_with_odd_standby(make, place, what)
+    since = boottime()
     for _ in range(3):
-        replace_worker(cluster, "beta", "reload")
-        assert cluster.command("beta", "move", "web", "beta")[0] != 0
-        assert cluster.holds_for(1, lambda: not cluster.status("alpha").is_ready("web", "beta"))
-    replace_worker(cluster, "beta", "reload")
+        replace_worker(cluster, reloaded, "reload")
+        assert cluster.command(reloaded, "move", "web", "beta")[0] != 0
+        assert cluster.holds_for(1, lambda: not cluster.status("w1").is_ready("web", "beta"))
+    assert cluster.said_anywhere("agree again", since) == []
+    replace_worker(cluster, reloaded, "reload")
     cluster.power_off("alpha")
     cluster.wait_up("web", "beta")
+
+
+def test_a_node_is_ready_at_once_if_its_match_only_warns_after_a_reload(make, place):
+    cluster = boot_with_odd_standby(make, place, "file")
+    cluster.add_section("match", "keys", {"role": "web", "file": place / "app.conf"})
+    since = boottime()
+    for name in ("w1", "alpha", "beta"):
+        replace_worker(cluster, name, "reload")
+    cluster.wait_for(lambda: cluster.status("alpha").is_ready("web", "beta"), "beta is ready")
+    assert cluster.said_anywhere("the new comparison is not complete", since) == []
 
 
 @pytest.mark.keys(cluster="clock_refuse")

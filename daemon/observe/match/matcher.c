@@ -44,6 +44,8 @@ struct matcher {
 
 static const struct span REPEAT = {1000000000LL};
 static const struct span STALE = {10 * 1000000000LL};
+/* A new worker hears a running member within this many heartbeats, even if two are lost. */
+enum { HEARING_HEARTBEATS = 4 };
 
 /* Adds a digest for each other node of the role that is heard; returns those members. */
 static uint16_t add_digests(const struct matcher *matcher, const struct match_item *item,
@@ -107,10 +109,26 @@ static void make_report(struct matcher *matcher, struct match_item *item, struct
 	item->sent_at = INSTANT_PAST;
 }
 
-/* Adds the item's report to the page if it is due. Returns false if it is due and does not fit. */
-static bool add_report(struct match_item *item, struct heartbeat *page, struct instant now)
+/* A report has no digest for a node that this host does not hear, and a missing digest counts as
+ * agreement. So a new worker first waits to hear the other nodes, which keep the last report of the
+ * previous worker meanwhile. */
+static bool is_premature(const struct matcher *matcher, const struct match_item *item,
+                         struct instant now)
 {
-	if (!item->is_ours || !item->is_known || instant_since(now, item->sent_at).ns < REPEAT.ns)
+	const struct setup *setup = &matcher->settings.config->setup;
+
+	return item->report.state == MATCH_READ &&
+	       item->report.digest_count + 1 < setup->roles[item->match->role].node_count &&
+	       instant_since(now, matcher->opened_at).ns <
+	           span_times(setup->timing.heartbeat, HEARING_HEARTBEATS).ns;
+}
+
+/* Adds the item's report to the page if it is due. Returns false if it is due and does not fit. */
+static bool add_report(const struct matcher *matcher, struct match_item *item,
+                       struct heartbeat *page, struct instant now)
+{
+	if (!item->is_ours || !item->is_known || instant_since(now, item->sent_at).ns < REPEAT.ns ||
+	    is_premature(matcher, item, now))
 		return true;
 	if (page->match_count == MATCHES_PER_PAGE)
 		return false;
@@ -733,7 +751,7 @@ void matcher_fill_page(struct matcher *matcher, struct heartbeat *page, struct i
 		const uint8_t turn = matcher->next;
 
 		make_report(matcher, &matcher->items[turn], now);
-		if (!add_report(&matcher->items[turn], page, now))
+		if (!add_report(matcher, &matcher->items[turn], page, now))
 			return;
 		matcher->next = (uint8_t)((turn + 1) % matcher->count);
 	}
