@@ -2,9 +2,9 @@
 /*
  * Keeps a second daemon of one member from starting. The lock file only excludes a daemon with the
  * same run directory. A daemon with another run directory would take the addresses of the running
- * daemon for orphans, overwrite its state, and leave a closed packet gate behind. So the member's UDP
- * port and its state directory are checked, too, before anything is changed. Neither is enough: an
- * edit can change the port, and a trial can use a copy of the state.
+ * daemon for orphans, overwrite its state, and leave a closed packet gate behind. So the member's
+ * UDP port and its state directory are checked, too, before anything is changed. Neither is enough
+ * by itself: an edit can change the port, and a trial can use a copy of the state.
  */
 #pragma once
 
