@@ -23,9 +23,10 @@ SERVICE = {
 }
 #: In the run directory; a service has no other way to learn the epoch of its start.
 RECORD = "left.script.beacon"
-#: Many runs take less time with a shorter one. The defaults are those of `lan`.
-LEASE_MS = int(os.environ.get("FAILOVERD_LEASE_MS", "2000"))
-RELEASE_MS = 500
+#: Wine has to start a guard and a worker within a lease, and to stop the service within the release
+#: time. On a busy machine, a worker alone has needed 1.7 s. A lease of 2000 ms gives `lan`.
+LEASE_MS = int(os.environ.get("FAILOVERD_LEASE_MS", "6000"))
+RELEASE_MS = LEASE_MS // 4
 PROMISE_MS = (LEASE_MS + RELEASE_MS) * (1 + DRIFT) / (1 - DRIFT)
 TIMES = {"heartbeat": f"{LEASE_MS // 10}ms", "lease": f"{LEASE_MS}ms", "release": f"{RELEASE_MS}ms"}
 #: The clock of Windows counts steps of 100 ns since 1601.
