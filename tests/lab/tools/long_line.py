@@ -21,6 +21,7 @@ TUNSETIFF, IFF_TUN, IFF_NO_PI = 0x400454CA, 0x1, 0x1000
 ATTACKER = socket.inet_aton("192.0.2.66")
 #: Of the addresses in an IPv4 header.
 SOURCE, DESTINATION = 12, 16
+PRIORITY = 10
 
 
 def open_tun(name):
@@ -77,5 +78,8 @@ class Line:
 if __name__ == "__main__":
     line = Line(float(sys.argv[1]))
     signal.signal(signal.SIGUSR1, line.switch_attacker)
+    # A real line does not wait for a processor. Without this priority, load lengthens the delay.
+    with contextlib.suppress(PermissionError):
+        os.sched_setscheduler(0, os.SCHED_FIFO, os.sched_param(PRIORITY))
     print("ready", flush=True)
     line.run()
