@@ -107,6 +107,10 @@ def test_check_names_listen_for_an_address_that_the_host_lacks(make):
 @pytest.mark.keys(witness="listen")
 def test_no_lease_ends_when_mappings_change_or_the_witness_reloads(make, calm):
     cluster = across_nat(make).boot()
+    # The witness keeps an endpoint only after ROAMING_SETTLE_MS without a late heartbeat, and the
+    # status does not show when that has happened. The boot alone lasts hardly longer than that.
+    with calm(cluster, seconds=3 * cluster.promise):
+        pass
     rest_on_the_witness(cluster)
     for address in (OTHER_SITE, OTHER_SITE, SITE):
         before = endpoint_of(cluster, "alpha")
