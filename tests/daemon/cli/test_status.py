@@ -304,7 +304,7 @@ def test_status_says_that_a_role_is_down_because_it_follows_a_stopped_one(cluste
     assert cluster.alpha.ask("stop", "web").returncode == DONE
     until(
         lambda: (
-            cluster.beta.status()["problems"]
+            sorted(cluster.beta.status()["problems"])
             == [
                 f"{name} is down: it must run with role web, which is stopped"
                 for name in ("api", "jobs")
