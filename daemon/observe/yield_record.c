@@ -51,7 +51,8 @@ static bool has_unknown_node(const struct role_view *view, uint8_t self)
 	return false;
 }
 
-/* A node yields only to another node that can own the role, so one candidate always remains. */
+/* Once the other nodes are known, this node yields only to a node that can own the role. So the
+ * record leaves a role without a candidate for at most SETTLING_HEARTBEATS. */
 static bool goes_on_yielding(const struct yield_record *record, uint8_t role, struct instant now)
 {
 	const struct yield_record_settings *settings = &record->settings;

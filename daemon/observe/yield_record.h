@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Keeps a node from a role across a reload or a crash of its worker, if the node yields that role
- * because it differs from the others in a [match] or its clock. A new worker has
- * nothing to compare with yet. Without this record, it would offer the node for the role meanwhile.
+ * because it differs from the others in a [match] or its clock. A new worker has nothing to compare
+ * with yet. Without this record, it would offer the node for the role meanwhile.
  */
 #pragma once
 
@@ -34,7 +34,7 @@ struct yield_record {
 void yield_record_open(struct yield_record *record, const struct yield_record_settings *settings,
                        struct instant now);
 
-/* Withdraws FIT_YIELDED once this worker has made its own comparisons, or if no other node can own
- * the role. Records which roles this node yields now. Call this in each turn of the loop; it does
- * no I/O. */
+/* Withdraws FIT_YIELDED once this worker has read its own matches and has had time to hear the
+ * other nodes' reports, or if no other node can own the role. Records which roles this node yields
+ * now. Call this in each turn of the loop; it does no I/O. */
 void yield_record_turn(struct yield_record *record, struct instant now);
