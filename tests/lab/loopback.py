@@ -219,6 +219,8 @@ command = /bin/sleep 1000
 
         def owner():
             role = (self.w1.status() or {"roles": [{}]})["roles"][0]
+            if self._is_starting and by == "alpha":
+                self._undo_a_late_start_of_alpha(role)
             return role.get("phase") == "up" and role["owner"] == (by or role["owner"])
 
         until(owner, f"web is up on {by or 'some node'}")
@@ -226,6 +228,16 @@ command = /bin/sleep 1000
             self.settle()
             self._is_starting = False
         return self
+
+    def _undo_a_late_start_of_alpha(self, role):
+        """The preferred node has a head start of half a heartbeat, which is 25 ms here. If the
+        machine pauses alpha for longer, beta rightly wins the first election. The simulator tests
+        the order of the candidates; a test of the program only needs to know the owner."""
+        is_on_beta = (role.get("phase"), role.get("owner")) == ("up", "beta")
+        if is_on_beta and f"{role['name']}: acquired at epoch" not in self.alpha.log:
+            self.settle().all_ready()
+            moved = self.beta.ask("move", role["name"], "alpha")
+            assert moved.returncode == DONE, moved
 
     def all_ready(self):
         """Waits until each node could take the first role."""
