@@ -5,6 +5,7 @@
 # shellcheck shell=bash disable=SC2034,SC2154
 
 declare -A pids=() # of the parts that run
+declare -A without_lane=() # those of them that `beside` has started
 #: The line of CHANGELOG.md with the result of the set release.
 figures_pattern='^Tested: [0-9]+ passed, [0-9]+ skipped$'
 
@@ -52,6 +53,8 @@ trap stop INT TERM HUP
 # launch PART: runs it in a process group of its own. What it reports is printed when it has ended.
 launch() {
 	local part=$1 log=$logs/$1.log start=$SECONDS
+	rm -f "$logs/$part".{counts,skipped}
+	: >"$log"
 	set -m
 	{
 		set +m
@@ -73,7 +76,7 @@ add() {
 # ended PART: prints its report and adds its counts to the sums.
 ended() {
 	local -a counts
-	unset "pids[$1]"
+	unset "pids[$1]" "without_lane[$1]"
 	cat "$logs/$1.report"
 	end_leftovers "$1"
 	if ! read -r -a counts 2>/dev/null <"$logs/$1.counts"; then
@@ -96,14 +99,23 @@ await_one() {
 	done
 }
 
+# beside PART...: starts parts that take up no lane. The next call of `lanes` waits for them.
+beside() {
+	local part
+	for part in "$@"; do
+		without_lane[$part]=1
+		launch "$part"
+	done
+}
+
 # lanes COUNT PART...: in the order given, so many at a time.
 lanes() {
 	local count=$1 part
 	shift
 	for part in "$@"; do
-		[ ${#pids[@]} -lt "$count" ] || await_one
-		rm -f "$logs/$part".{counts,skipped}
-		: >"$logs/$part.log"
+		while [ $((${#pids[@]} - ${#without_lane[@]})) -ge "$count" ]; do
+			await_one
+		done
 		launch "$part"
 	done
 	while [ ${#pids[@]} -gt 0 ]; do

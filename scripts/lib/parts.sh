@@ -13,10 +13,14 @@ computing_ci=(sanitizers-pure windows-pure systemd-image scenario sim lint unit-
 waiting_ci=(netns systemd windows chaos drivers powershell)
 alone_ci=(sanitizers sanitizers-program)
 
-computing_release=(mutants packages "${computing_ci[@]}" fuzz contracts search oracle)
+# ansible follows systemd-image, whose system it uses. It computes for most of its time.
+computing_release=(mutants packages systemd-image sanitizers-pure ansible windows-pure sim fuzz
+	contracts oracle scenario lint unit-pure golden tidy search)
+# These parts wait for most of their time and keep no deadline. They run beside the first stage.
+idle_release=(windows-sweeps)
 # netns keeps the processors busy, so the parts that run beside it are those that need them least.
-waiting_release=(netns keepalived routed systemd domain witness mixed services ansible windows
-	windows-sweeps program versions injection drivers chaos unit powershell)
+waiting_release=(netns keepalived routed systemd domain witness mixed services windows
+	program injection drivers chaos versions unit powershell)
 alone_release=(sanitizers sanitizers-program gate_silence netns-alone)
 
 computing_long=(packages search sim generated_mutants contracts model unit-pure)
@@ -24,6 +28,7 @@ alone_long=(unit sanitizers-program chaos netns netns-alone drivers services vm 
 	injection fresh soak)
 
 computing_named=("${computing_release[@]}" model)
+idle_named=("${idle_release[@]}")
 waiting_named=("${waiting_release[@]}")
 alone_named=("${alone_release[@]}" generated_mutants vm stores agents fresh soak)
 

@@ -48,6 +48,24 @@ def test_a_skip_without_an_excuse_fails_and_so_does_a_part_without_tests(tmp_pat
     assert run_part(tmp_path, f"pytest_part build . {options}").endswith(f"\n{sums}\n")
 
 
+def test_a_part_beside_the_lanes_takes_up_none_and_is_counted(tmp_path):
+    """The idle part ends only after both parts of the single lane have run."""
+    script = f"""
+        logs={tmp_path} passed=0 failed=0 skipped=0
+        . {ROOT}/scripts/lib/lanes.sh
+        . {ROOT}/scripts/lib/results.sh
+        mkfifo turn
+        part_idle() {{ timeout 20 cat turn && report 1 0 0; }}
+        part_first() {{ report 2 0 0; }}
+        part_second() {{ [ -e first.counts ] && timeout 20 sh -c ': >turn' && report 4 0 0; }}
+        beside idle
+        lanes 1 first second
+        echo "$passed passed, $failed failed"
+        """
+    said = subprocess.check_output(["bash", "-uc", script], cwd=tmp_path, text=True)
+    assert said.endswith("\n7 passed, 0 failed\n")
+
+
 @pytest.mark.parametrize("ending", ["report 1 0 0", "kill -TERM $$; sleep 600"])
 def test_a_part_leaves_no_process_behind(tmp_path, ending):
     """The first process has a session of its own; the second was not started by the part."""
