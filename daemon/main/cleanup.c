@@ -51,6 +51,7 @@ static void print_line(void *context, const char *line)
 	struct cleanup *cleanup = context;
 	cleanup->done++;
 	(void)printf("%s\n", line);
+	(void)fflush(stdout); /* the next stop may hang until this process is killed */
 }
 
 /* Loads the applied configuration, because an edit that was never applied may name one of the

@@ -13,6 +13,7 @@ from lab import LabError, Role, boottime, wants
 from lab.daemon import read
 
 VIP = "10.77.0.100/24"
+REMOVED_BY_CLEANUP = "resource web-ip: found 10.77.0.100"
 #: Each start leaves a line in a file: so one that nobody should have made shows.
 APP = {"type": "process", "command": "/bin/sh -c 'echo $$ >>{log}; exec sleep 1000'"}
 
@@ -356,14 +357,30 @@ def in_cleanup(make, tmp_path):
 
 def test_the_guard_says_what_happens_when_no_worker_can_start(make, tmp_path):
     cluster, daemon = in_cleanup(make, tmp_path)
-    cluster.wait_log("alpha", "address removed")
+    # The guard and its cleanup both remove the address, and the first of them reports it.
+    reports = "address removed, because the daemon's worker is not running", REMOVED_BY_CLEANUP
+    cluster.wait_for(lambda: any(map(daemon.said, reports)), "the address is removed")
     daemon.kill_guard(signal.SIGTERM)
     (tmp_path / "go").touch()
     cluster.wait_for(lambda: not daemon.is_running(), "the daemon ends")
-    assert daemon.said("address removed, because the daemon's worker is not running")
     assert daemon.said("no secret key; restore it")
     assert not daemon.said("handing all roles over")
     assert daemon.program.wait_end(10) == 0
+
+
+def test_cleanup_reports_the_address_while_a_stop_hangs(make, tmp_path):
+    """Its output goes into a pipe here, as it does into the journal or the log of a package."""
+    cluster = make(timing="lan", roles=[role_with_stop_that_waits(tmp_path)]).boot()
+    alpha = cluster.members["alpha"]
+    cluster.must("alpha", "maintenance", "--cluster")
+    alpha.daemon.kill_both()
+    places = alpha.options("config", "key", "state-dir", "run-dir")
+    cleanup = alpha.host.start("cleanup", [alpha.binary, "cleanup", *places])
+    cluster.wait_for((tmp_path / "asked").exists, "the stop has begun")
+    cleanup.wait_line(REMOVED_BY_CLEANUP, 10)
+    assert cleanup.is_running()
+    (tmp_path / "go").touch()
+    assert cleanup.wait_end(10) == 0
 
 
 def test_status_tells_a_guard_without_a_worker_from_no_daemon(make, tmp_path):
