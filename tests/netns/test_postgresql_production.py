@@ -69,7 +69,11 @@ def test_a_move_does_not_lose_a_slot_that_was_made_a_moment_before(make):
     cluster = make(ProductionCluster, version="18").boot().seed()
     cluster.sql("SELECT pg_create_logical_replication_slot('cdc', 'pgoutput', failover => true)")
     code, _, refusal = cluster.command("w1", "move", ROLE, "beta", "--wait", timeout=PATIENCE)
-    assert code == 0 or "the slot cdc is not synchronized" in refusal
+    if code != 0:
+        # The witness may answer before it has received the reason, and then refers to the node.
+        reason = "the slot cdc is not synchronized"
+        assert reason in refusal or "see `failoverd status` there" in refusal
+        cluster.wait_log("beta", f"running this role is not possible here: pg: {reason}")
     assert cluster.sql("SELECT slot_name FROM pg_replication_slots WHERE failover") == ["cdc"]
 
 
