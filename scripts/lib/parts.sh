@@ -19,8 +19,8 @@ computing_release=(mutants packages systemd-image sanitizers-pure ansible window
 # These parts wait for most of their time and keep no deadline. They run beside the first stage.
 idle_release=(windows-sweeps)
 # netns keeps the processors busy, so the parts that run beside it are those that need them least.
-waiting_release=(netns keepalived routed systemd domain witness mixed services windows
-	program injection drivers chaos versions unit powershell)
+waiting_release=(netns keepalived routed systemd domain witness mixed services drivers
+	windows program chaos versions injection powershell unit)
 alone_release=(sanitizers sanitizers-program gate_silence netns-alone)
 
 computing_long=(packages search sim generated_mutants contracts model unit-pure)
