@@ -5,7 +5,7 @@
 # shellcheck shell=bash disable=SC2034,SC2154
 
 declare -A pids=() # of the parts that run
-declare -A without_lane=() # those of them that `beside` has started
+declare -A without_lane=() # the running parts that `beside` has started
 #: The line of CHANGELOG.md with the result of the set release.
 figures_pattern='^Tested: [0-9]+ passed, [0-9]+ skipped$'
 

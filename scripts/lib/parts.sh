@@ -5,6 +5,7 @@
 
 # Each set has three stages: parts that compute and parts with real clocks, both two at a time,
 # and then parts that need the machine for themselves. The longest of each stage are started first.
+# The idle parts of a set, if it has any, run beside the first stage and take up no lane.
 # A name with a dash is a piece of the part before the dash.
 computing_quick=(scenario unit-pure sim golden tidy)
 waiting_quick=(netns)
@@ -16,7 +17,7 @@ alone_ci=(sanitizers sanitizers-program)
 # ansible follows systemd-image, whose system it uses. It computes for most of its time.
 computing_release=(mutants packages systemd-image sanitizers-pure ansible windows-pure sim fuzz
 	contracts oracle scenario lint unit-pure golden tidy search)
-# These parts wait for most of their time and keep no deadline. They run beside the first stage.
+# These parts wait for most of their time, and have passed on a busy machine.
 idle_release=(windows-sweeps)
 # netns keeps the processors busy, so the parts that run beside it are those that need them least.
 waiting_release=(netns keepalived routed systemd domain witness mixed services drivers
