@@ -10,6 +10,7 @@ import contextlib
 import functools
 import json
 import os
+import re
 import select
 import shutil
 import signal
@@ -26,6 +27,9 @@ LOOK_AGAIN = 0.05
 #: The deadline for an event, in seconds. Only a failing test waits this long. It is shorter than
 #: the default start_timeout and stop_timeout, or their expiry could pass for the awaited event.
 WAIT = 25
+#: Wine adds this line to the output of a program that exits while one of its threads is starting.
+#: The exit code is unaffected; see findings/wine-complains-of-a-thread-that-starts-at-exit.sh.
+WINE_COMPLAINT = re.compile(rb"wine client error:[0-9a-f]+: sendmsg: .*\n")
 
 
 class LabError(Exception):
@@ -93,9 +97,14 @@ class Program:
 
     @property
     def lines(self):
-        """(time, text) of each, up to this moment: what it did, it has told before."""
+        """(time, text) of each line that the program has written up to this moment."""
         self._take()
         return list(self._lines)
+
+    @property
+    def has_output_open(self):
+        """Whether the program, or a process that it has started, can still write a line."""
+        return not self._is_over
 
     def _take(self):
         with self._lock:
@@ -103,7 +112,7 @@ class Program:
                 chunk = self._popen.stdout.read(65536)
                 if chunk is None:
                     return
-                *whole, self._rest = (self._rest + chunk).split(b"\n")
+                *whole, self._rest = WINE_COMPLAINT.sub(b"", self._rest + chunk).split(b"\n")
                 if not chunk:
                     self._is_over = True
                     whole = [self._rest] if self._rest else []

@@ -14,6 +14,10 @@ import subprocess
 import sys
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+
+from lab.host import WINE_COMPLAINT  # noqa: E402
+
 SKIPPED = 77
 REFUSED = "tests/config/golden/035-commands.ini"
 RECORDINGS = [
@@ -35,7 +39,7 @@ TIMES = re.compile(rb"\d+ ms: \d+ takeovers/s, \d+ events/s")
 
 def say(root, command):
     done = subprocess.run(command, cwd=root, capture_output=True, stdin=subprocess.DEVNULL)
-    text = (done.stdout + done.stderr).replace(b"\r\n", b"\n")
+    text = WINE_COMPLAINT.sub(b"", done.stdout + done.stderr).replace(b"\r\n", b"\n")
     return TIMES.sub(b"", text).decode(errors="replace").split("\n"), done.returncode
 
 

@@ -12,6 +12,8 @@ from typing import NamedTuple
 
 TESTS = Path(__file__).resolve().parents[2]
 sys.path += [str(TESTS / part) for part in ("", "windows", "mixed", "mixed/injection")]
+from lab.host import WINE_COMPLAINT  # noqa: E402
+
 from campaign import WORDS_OF_LIBUV  # noqa: E402
 from sites import ERRORS, Sites  # noqa: E402
 
@@ -46,7 +48,7 @@ class Result(NamedTuple):
 
 def execute(*words):
     """The output goes into a file, because a child of the command may keep a pipe open."""
-    with (DRIVE / "lab/output").open("w+", errors="replace") as out:
+    with (DRIVE / "lab/output").open("w+b") as out:
         try:
             code = subprocess.run(
                 ["wine", *words],
@@ -58,7 +60,8 @@ def execute(*words):
         except subprocess.TimeoutExpired:
             code = HANGS
         out.seek(0)
-        return Result(code, out.read())
+        text = WINE_COMPLAINT.sub(b"", out.read())
+        return Result(code, text.replace(b"\r\n", b"\n").decode(errors="replace"))
 
 
 def names_cause(slot, text):
