@@ -5,16 +5,20 @@ Finds them among the processes of the machine and does to them what a test asks 
 of roles or of other members.
 """
 
+import contextlib
 import json
 import os
 import signal
 import subprocess
+import time
 
 from . import paths
 from .host import WAIT, LabError, boottime
 
 #: In the environment of every worker.
 WORKER_MARK = b"\0FAILOVERD_GUARD="
+#: The longest wait for a daemon to become idle, in seconds. A flooded daemon may never be idle.
+IDLE_WAIT = 1
 
 
 def read(path):
@@ -39,9 +43,28 @@ def start_of(pid):
     return stat_of(pid, 19)
 
 
+def state_of(pid):
+    """The letter for the state in proc(5)'s `stat`; empty if there is no such process."""
+    return read(f"/proc/{pid}/stat").rpartition(b")")[2][1:2]
+
+
 def has_ended(pid):
     """A process loses its command line first, and its locks last."""
-    return read(f"/proc/{pid}/stat").rpartition(b")")[2].split()[:1] in ([], [b"Z"], [b"X"])
+    return state_of(pid) in (b"", b"Z", b"X")
+
+
+def await_log(pids):
+    """Waits until these processes have written the log lines about all that they have done so far.
+
+    The daemon acts first: its main thread queues each line, and another thread writes the queue. A
+    thread that has work is runnable, so the queue has been written once the main thread and then
+    each other thread has been seen in another state."""
+    deadline = time.monotonic() + IDLE_WAIT
+    for pid in pids:
+        with contextlib.suppress(OSError):  # the process has ended
+            for thread in os.listdir(f"/proc/{pid}/task"):  # the main thread is listed first
+                while state_of(f"{pid}/task/{thread}") == b"R" and time.monotonic() < deadline:
+                    time.sleep(0.001)
 
 
 class Daemon:
@@ -192,10 +215,16 @@ class Daemon:
 
     @property
     def lines(self):
+        """(time, text) of each log line, including those about what the daemon has just done."""
+        self._await_log()
         return self.program.lines
 
+    def _await_log(self):
+        if self.program.has_output_open:
+            await_log(self._own())
+
     def text(self):
-        return self.program.text()
+        return "\n".join(line for _, line in self.lines)
 
     def said(self, text, after=0.0):
         """The lines since `after` that contain the text."""

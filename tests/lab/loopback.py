@@ -15,7 +15,7 @@ import pytest
 from ports import free_port
 
 from . import base, paths
-from .daemon import has_ended, read
+from .daemon import await_log, has_ended, read
 from .status import ask as ask_status
 from .status import why_unsettled
 
@@ -74,6 +74,10 @@ class Member(base.Member):
 
     @property
     def log(self):
+        """Includes the lines about what the daemon has just done."""
+        if self.process is not None:
+            pid = self.process.pid
+            await_log([pid, *map(int, read(f"/proc/{pid}/task/{pid}/children").split())])
         return (self.path / "log").read_text()
 
     def ask(self, *words):

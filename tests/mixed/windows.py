@@ -56,6 +56,9 @@ class WindowsDaemon(Daemon):
             del own[0]
         return (*own, None, None)[:2]
 
+    def _await_log(self):
+        """A busy thread under wine sleeps in each call to wineserver, so its state says nothing."""
+
 
 class Windows:
     """One of them. Its disk outlives the machine."""

@@ -107,8 +107,11 @@ def test_units_of_a_frozen_owner_are_stopped_when_it_thaws(shared_units):
             assert told or word(cluster, "alpha", "slow.service") == "inactive", member
     cluster.wait_for(lambda: is_well(cluster), "all is well", PATIENCE)
     assert {cluster.owner(role) for role in ROLES} == {"beta"}
-    for role in ROLES:
-        assert f"{role}: released epoch" in cluster.log("alpha")
+    cluster.wait_for(
+        lambda: all(f"{role}: released epoch" in cluster.log("alpha") for role in ROLES),
+        "the journal has each release",
+        PATIENCE,
+    )
 
 
 def test_what_systemctl_says_of_a_unit_is_understood(shared_units):

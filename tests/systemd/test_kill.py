@@ -93,7 +93,9 @@ def test_the_roles_are_handed_over_if_the_new_guard_refuses_to_start(web):
         web.wait_for(lambda: web.show("alpha", "ActiveState") == "failed", "the unit fails", 20)
         assert web.processes("alpha") == []
         assert web.show("alpha", "ExecMainStatus") == "5"
-        assert "this daemon is shutting down" in web.log("alpha")
+        web.wait_for(
+            lambda: "this daemon is shutting down" in web.log("alpha"), "the journal has it", 20
+        )
         web.probe("web").wait_owner("beta")
     finally:
         alpha.must("mv", f"{key}.away", key)
