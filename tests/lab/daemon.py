@@ -234,12 +234,17 @@ class Daemon:
         """In words, what a daemon does not do unless a test made it."""
         if not self.is_running() and not self.is_expected_to_end:
             yield f"the daemon of {self.name} ended by itself: {self.program.exit_code}"
-        if "Sanitizer" in self.text() or "Assertion" in self.text():
+        lines = self.lines  # read once, because each reading searches for the daemon's processes
+
+        def with_any(*texts):
+            return [line for _, line in lines if any(text in line for text in texts)]
+
+        if with_any("Sanitizer", "Assertion"):
             yield f"the daemon of {self.name} complained of itself"
-        ends = self.said("guard: the worker was killed") + self.said("guard: the worker exited")
+        ends = with_any("guard: the worker was killed", "guard: the worker exited")
         if len(ends) > self.deaths_caused:
             yield f"a worker of {self.name} ended by itself: {ends[-1]}"
-        losses = self.said("the guard process, which supervises the daemon, has died")
+        losses = with_any("the guard process, which supervises the daemon, has died")
         if len(losses) > self.guard_deaths_caused:
             yield f"a guard of {self.name} ended by itself: {losses[-1]}"
 
