@@ -54,11 +54,12 @@ def has_ended(pid):
 
 
 def await_log(pids):
-    """Waits until these processes have written the log lines about all that they have done so far.
+    """Gives these processes at most IDLE_WAIT to write the log lines that they have queued.
 
-    The daemon acts first: its main thread queues each line, and another thread writes the queue. A
-    thread that has work is runnable, so the queue has been written once the main thread and then
-    each other thread has been seen in another state."""
+    The daemon acts first: its main thread queues each line, and another thread writes the queue. No
+    event announces an empty queue, so this polls until each thread has been seen not runnable. A
+    thread that waits for a lock or a disk passes for idle, so a test that needs a certain line
+    should still wait for that line."""
     deadline = time.monotonic() + IDLE_WAIT
     for pid in pids:
         with contextlib.suppress(OSError):  # the process has ended
