@@ -36,6 +36,9 @@ REPLICA = f"""
     WHERE {HAS_REPLAYED}"""
 FOREIGN = "it has replayed a timeline that failoverd did not make"
 STUCK = 0.5  # seconds
+#: An idle startup process wakes once a second to look for WAL. It counts as busy only if it stays
+#: awake for this many seconds, because on a busy host it also has to wait for a processor.
+AWAKE = 0.1
 #: More than the catalog cache files take, which the first connection after a start writes.
 INIT_FILE_BYTES = 1 << 20
 
@@ -243,8 +246,7 @@ def of_stuck_replica(server: "Server") -> "Facts":
 def of_replica(server: "Server") -> "Facts":
     if server.is_promoting():
         raise Failure("the server may be about to become the primary")
-    # Retry briefly, because an idle startup process wakes for a moment once a second.
-    if not (rows := until(lambda: server.sql.query(REPLICA), 0.1)):
+    if not (rows := until(lambda: server.sql.query(REPLICA), AWAKE)):
         return {"state": "starting"}
     position, replayed, is_streaming, is_paused, conninfo, slot = rows[0]
     node = followed(conninfo, slot)
@@ -297,10 +299,10 @@ def is_stuck(server: "Server") -> bool:
     """Returns whether the server has replayed all its WAL and still accepts no connections, as
     while a transaction with very many subtransactions is open in that WAL."""
 
-    def is_open_or_busy() -> bool:
-        return "poll" not in server.of_process("startup", "wchan") or server.is_open()
+    def is_idle() -> bool:
+        return "poll" in server.of_process("startup", "wchan")
 
-    return not until(is_open_or_busy, STUCK)
+    return not until(lambda: not until(is_idle, AWAKE) or server.is_open(), STUCK)
 
 
 def provide_tls(server: "Server") -> None:

@@ -17,6 +17,7 @@ from test_postgresql import (  # noqa: F401 (fixtures and marks)
     pytestmark,
     switch_over,
 )
+from test_shared import run
 from verbs import until
 
 
@@ -294,3 +295,29 @@ def test_a_receiver_that_does_not_read_does_not_prevent_a_clean_stop(alpha):
     alpha.shell(f"pkill -STOP -x --ns {alpha.holder.pid} --nslist net pg_receivewal")
     alpha.sql("SELECT pg_logical_emit_message(true, 'a', repeat('b', 5000000))")
     assert alpha.run("demote", REASON="stop")["state"] == "stopped-primary"
+
+
+#: Asks `is_stuck`, in simulated time, about a closed server whose startup process is awake from
+#: BEGIN to END, in seconds.
+AWAKE_STARTUP = """
+import os, time, types
+from postgres import status
+
+now, begin, end = [0.0], float(os.environ["BEGIN"]), float(os.environ["END"])
+time.monotonic, time.sleep = lambda: sum(now), now.append
+server = types.SimpleNamespace(
+    is_open=lambda: False,
+    of_process=lambda *_: "0" if begin <= sum(now) < end else "ep_poll",
+)
+print(status.is_stuck(server))
+"""
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize(
+    ("begin", "end", "is_stuck"),
+    [(0, 0.05, True), (0.2, 0.25, True), (0, 9, False), (0.4, 9, False)],
+)
+def test_a_startup_process_that_wakes_to_look_for_wal_does_not_count_as_busy(begin, end, is_stuck):
+    """On a busy host the process waits for a processor each time it wakes."""
+    assert run(AWAKE_STARTUP, BEGIN=str(begin), END=str(end)).strip() == str(is_stuck)
