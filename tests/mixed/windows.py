@@ -73,13 +73,14 @@ class Windows:
 
     def command(self, *words):
         """What runs this program of Windows there."""
-        # Why the addresses are not random: see tests/windows/session.
+        # tests/windows/session says why the addresses are not random and the debugger is off.
         return [
             "setarch",
             "-R",
             "env",
             f"WINEPREFIX={self._disk}",
             "WINEDEBUG=-all",
+            "WINEDLLOVERRIDES=winedbg.exe=",
             "USER=tester",
             "wine",
             *words,

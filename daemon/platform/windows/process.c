@@ -56,8 +56,7 @@ enum code platform_open_standard(struct error *error)
 	static const DWORD all[] = {STD_INPUT_HANDLE, STD_OUTPUT_HANDLE, STD_ERROR_HANDLE};
 	FILE *const streams[] = {stdin, stdout, stderr};
 	(void)AddVectoredExceptionHandler(0, flush_last_words);
-	/* A crash must end the process with an error code. A crash dialog would block a script, and
-	 * wine's debugger ends the process with the code 0. */
+	/* A crash must end the process with an error code. A crash dialog would block a script. */
 	platform_no_core_dumps();
 	for (int fd = 0; fd < (int)(sizeof all / sizeof *all); fd++) {
 		const HANDLE handle = GetStdHandle(all[fd]);

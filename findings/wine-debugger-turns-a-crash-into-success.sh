@@ -1,0 +1,44 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# Guess: with SEM_NOGPFAULTERRORBOX, a program that raises an exception and does not handle it ends
+# at once, and its exit code is never 0.
+# Behaviour: wine starts its debugger all the same, and the program then now and then exits with 0.
+# With winedbg.exe disabled in WINEDLLOVERRIDES, the exit code comes from the exception.
+# Seen 2027-01-09 with wine 8.0~repack-4 and gcc-mingw-w64-x86-64 12.2.0-14+25.2 of Debian 12: the
+# exit code was 0 in 3 of 15 runs on a busy machine, and 66 in the others.
+set -eu
+
+{ command -v wine && command -v x86_64-w64-mingw32-gcc; } >/dev/null ||
+	apt-get install -y -qq --no-install-recommends wine=8.0~repack-4 wine64=8.0~repack-4 \
+		gcc-mingw-w64-x86-64=12.2.0-14+25.2 >/dev/null
+
+work=$(mktemp -d)
+export WINEPREFIX="$work/prefix" WINEARCH=win64 WINEDEBUG=-all WINEDLLOVERRIDES='mscoree,mshtml='
+unset DISPLAY
+trap 'wineserver -k >/dev/null 2>&1 || true; rm -rf "$work"' EXIT
+
+cat >"$work/try.c" <<'TXT'
+#include <windows.h>
+
+int main(void)
+{
+	SetErrorMode(SEM_FAILCRITICALERRORS | SEM_NOGPFAULTERRORBOX);
+	RaiseException(0xE0000042, EXCEPTION_NONCONTINUABLE, 0, NULL);
+	return 1;
+}
+TXT
+cd "$work"
+x86_64-w64-mingw32-gcc -o try.exe try.c
+wineboot --init </dev/null >/dev/null 2>&1
+code=0
+WINEDLLOVERRIDES='winedbg.exe=' setarch -R wine try.exe </dev/null >/dev/null 2>&1 || code=$?
+echo "without the debugger, the exit code is $code"
+[ "$code" -eq 66 ]
+for run in $(seq 500); do
+	if setarch -R wine try.exe </dev/null >output 2>&1; then
+		grep 'starting debugger' output
+		echo "run $run exited with 0"
+		exit 0
+	fi
+done
+exit 1
