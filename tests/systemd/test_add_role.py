@@ -524,7 +524,10 @@ def test_the_cmdlet_adds_a_role_from_another_computer(cluster, tmp_path):
 def test_two_commands_at_once_leave_one_file_on_all_members(cluster):
     before = path(cluster, "alpha").read_bytes()
     wishes = {"alpha": ("twin", "10.77.0.158"), "beta": ("spare", "10.77.0.159")}
-    commands = [start(cluster, name, "config", "add-role", *wishes[name]) for name in NODES]
+    # On each member, one command's host check waits for the other's, and both cover all the roles
+    # that the earlier tests have added. On a busy machine that takes longer than the default.
+    words = "config", "add-role", "--timeout", f"{LONG // 2}s"
+    commands = [start(cluster, name, *words, *wishes[name]) for name in NODES]
     guests = [guest for command in commands for guest in accept_all(cluster, command)]
     results = finish(commands)
     finish(guests)
