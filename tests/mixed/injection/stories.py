@@ -177,11 +177,14 @@ class Stage(WindowsNodes, Cluster):
             self.end_alpha()  # its guard would soon give up on workers
         if not self.alpha.daemon.all():
             self._start_alpha()
-        began = time.time()
+        looked = time.time()
 
         def is_there():
-            # A program that ended with the last daemon counts as running for another SILENCE_S.
-            is_current = self.running_on(name) == self.running_on(name, began)
+            nonlocal looked
+            # A program that has ended counts as running for another SILENCE_S, so each program must
+            # also have beaten since the previous look.
+            is_current = self.running_on(name) == self.running_on(name, looked)
+            looked = time.time()
             others = set(self.nodes) - {name}
             if is_current and self.is_up(name) and all(map(self._is_ready, others)):
                 return True
