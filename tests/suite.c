@@ -41,6 +41,7 @@ static TCase *create_case(const struct suite *suite, const TTest *const tests[SU
 int suite_run(const struct suite *suite, const TTest *const tests[SUITE_TESTS_MAX])
 {
 	char why[SUITE_WHY_BYTES];
+	suite_disarm();
 	if (suite->is_possible != NULL && !suite->is_possible(why, sizeof why)) {
 		printf("skipped: %s\n", why);
 		return EXIT_SKIPPED;

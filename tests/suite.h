@@ -34,3 +34,6 @@ struct suite {
  * NULL. Returns the exit status of the program, which says "skipped" to meson when this host cannot
  * run them. */
 int suite_run(const struct suite *suite, const TTest *const tests[SUITE_TESTS_MAX]);
+
+/* Takes from this process and its children the right to reboot the host; suite_run calls it. */
+void suite_disarm(void);

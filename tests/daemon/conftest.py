@@ -10,7 +10,7 @@ import pytest
 HERE = Path(__file__).resolve().parent
 sys.path += [str(HERE / "resource"), str(HERE.parent)]
 
-from lab import hide_installation, verdict  # noqa: E402
+from lab import disarm_machine, hide_installation, verdict  # noqa: E402
 from lab.loopback import Cluster  # noqa: E402
 
 OPEN_CLUSTERS = []
@@ -19,6 +19,7 @@ OPEN_CLUSTERS = []
 def pytest_configure(config):
     verdict.end_in_order()
     hide_installation()
+    disarm_machine()
 
 
 @pytest.hookimpl(tryfirst=True)

@@ -9,7 +9,7 @@ from .cluster import Cluster, NO_GATE, Role, WAIT
 from .daemon import Daemon
 from .host import Lab, LabError, boottime
 from .observe import Knocker, Prober, SHORTEST_MS
-from .privilege import enter_user_namespace, hide_installation, why_impossible
+from .privilege import disarm_machine, enter_user_namespace, hide_installation, why_impossible
 from .status import Status
 
 __all__ = [
@@ -25,6 +25,7 @@ __all__ = [
     "Status",
     "WAIT",
     "boottime",
+    "disarm_machine",
     "enter_user_namespace",
     "hide_installation",
     "why_impossible",

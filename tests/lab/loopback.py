@@ -16,6 +16,7 @@ from ports import free_port
 
 from . import base, paths
 from .daemon import await_log, has_ended, read
+from .privilege import disarm_machine
 from .status import ask as ask_status
 from .status import why_unsettled
 
@@ -153,6 +154,7 @@ class Member(base.Member):
 class Cluster(base.Cluster):
     def __init__(self, path, name="local", witness=None):
         """With `witness`, the cluster uses that one, and neither starts nor stops it."""
+        disarm_machine()
         self.path, self.config = path, path / "failoverd.ini"
         self.alpha = Member(self, "alpha", "127.0.0.1")
         self.beta = Member(self, "beta", "127.0.0.2")

@@ -1,11 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """Whether this user may make machines, the user namespace in which an ordinary user may, and the
-mount namespace in which an installed failoverd is out of sight.
+mount namespace in which an installed failoverd is out of sight. Also takes from a test the means
+to reset the machine that runs it.
 
 Knows nothing of what is done with them.
 """
 
 import ctypes
+import functools
 import os
 import shutil
 import subprocess
@@ -17,6 +19,9 @@ from . import paths
 INSIDE = "FAILOVERD_LAB_INSIDE"
 UNSHARE = ["unshare", "--user", "--map-root-user", "--mount", "--"]
 CLONE_NEWNS = 0x20000
+PR_CAPBSET_DROP, CAP_SYS_BOOT = 24, 22
+#: Whoever may write to one of these can reset the machine without any capability.
+RESET_FILES = ("dev/watchdog*", "proc/sysrq-trigger")
 #: What the package adds to a host: accounts and groups whose names begin so, and directories.
 PACKAGE_ACCOUNTS = "failoverd"
 PACKAGE_DIRECTORIES = ("/etc/failoverd", "/run/failoverd", "/var/lib/failoverd")
@@ -86,3 +91,23 @@ def hide_installation():
         subprocess.run(["umount", place], check=True)
     for path in directories:
         subprocess.run(["mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", path], check=True)
+
+
+@functools.cache
+def disarm_machine():
+    """From now on no program that this thread starts can reset this machine. A daemon does that by
+    default if a stop hangs. The machines of the lab need no such call, because a reboot in one of
+    them ends only its own processes; see host.c."""
+    libc = ctypes.CDLL(None)
+    if os.geteuid() == 0 and libc.prctl(PR_CAPBSET_DROP, CAP_SYS_BOOT, 0, 0, 0) != 0:
+        raise PermissionError("root cannot give up CAP_SYS_BOOT here, so tests might reboot it")
+    files = [
+        file for name in RESET_FILES for file in Path("/").glob(name) if os.access(file, os.W_OK)
+    ]
+    if not files:
+        return
+    if libc.unshare(CLONE_NEWNS) != 0:
+        raise PermissionError(f"cannot hide {files[0]}, with which tests might reset this machine")
+    subprocess.run(["mount", "--make-rslave", "/"], check=True)
+    for file in files:
+        subprocess.run(["mount", "--bind", "/dev/null", file], check=True)

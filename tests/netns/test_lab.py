@@ -30,6 +30,15 @@ def test_a_second_owner_is_noticed_by_client_and_watcher(make):
         )
 
 
+@pytest.mark.ci
+def test_a_machine_can_reset_only_itself(lab):
+    host = lab.host("alone")
+    files = "/proc/sysrq-trigger /dev/watchdog*"
+    _, devices = host.run(["sh", "-c", f"stat -c %t:%T /dev/null {files} 2>/dev/null"])
+    assert len(set(devices.split())) == 1
+    assert os.readlink(f"/proc/{host.pid}/ns/pid") != os.readlink("/proc/self/ns/pid")
+
+
 def test_a_guard_and_a_worker_that_end_by_themselves_are_noticed(make):
     for kind in ("guard", "worker"):
         cluster = make(roles=[Role("web", VIP)]).boot()

@@ -20,6 +20,10 @@ from pathlib import Path
 from same import SKIPPED
 from service import PATIENCE_S, free_port, run, run_json, wait_for
 
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+
+from lab import disarm_machine  # noqa: E402
+
 PLACE = Path(os.environ["WINEPREFIX"]) / "drive_c" / "operating"
 FILES = {"config": "failoverd.ini", "key": "node.key", "state-dir": "state", "run-dir": "run"}
 
@@ -140,6 +144,7 @@ def main(program):
     if build is None:
         print("skipped: FAILOVERD_BUILD names no build for Linux")
         return SKIPPED
+    disarm_machine()
     program = Path(program).resolve()
     shutil.rmtree(PLACE, ignore_errors=True)
     windows = Member("windows", "127.0.0.1", "C:\\operating\\windows\\", "wine", program)

@@ -8,6 +8,8 @@
  */
 #include <errno.h>
 #include <fcntl.h>
+#include <glob.h>
+#include <linux/capability.h>
 #include <sched.h>
 #include <signal.h>
 #include <stdbool.h>
@@ -27,6 +29,18 @@ static int complain(const char *what, int code)
 	return code;
 }
 
+/* A reboot in the machine ends only its own processes, but these files reset the real one. */
+static bool hide_reset_files(void)
+{
+	glob_t found;
+	bool is_hidden = true;
+	(void)glob("{/dev/watchdog*,/proc/sysrq-trigger}", GLOB_BRACE, NULL, &found);
+	for (size_t i = 0; i < found.gl_pathc && is_hidden; i++)
+		is_hidden = mount("/dev/null", found.gl_pathv[i], NULL, MS_BIND, NULL) == 0;
+	globfree(&found);
+	return is_hidden;
+}
+
 /* The first process of the machine: its end is the end of all others. */
 static int be_init(const char *name)
 {
@@ -40,6 +54,8 @@ static int be_init(const char *name)
 	 */
 	if (mount("sysfs", "/sys", "sysfs", MS_NOSUID | MS_NODEV | MS_NOEXEC, NULL) != 0)
 		return complain("mount /sys", EXIT_NO_NAMESPACE);
+	if (!hide_reset_files())
+		return complain("hide the means to reset the real machine", EXIT_NO_NAMESPACE);
 	/* Where it cannot be, nothing can be kept in it either. */
 	(void)mount("bpf", "/sys/fs/bpf", "bpf", MS_NOSUID | MS_NODEV | MS_NOEXEC, "mode=700");
 	if (sethostname(name, strlen(name)) != 0)
@@ -98,6 +114,8 @@ static int plumb(const char *pid, char **command)
 {
 	if (!join(pid, "net", CLONE_NEWNET))
 		return complain("join the network", EXIT_NO_NAMESPACE);
+	if (prctl(PR_CAPBSET_DROP, CAP_SYS_BOOT) != 0)
+		return complain("give up the right to reboot", EXIT_NO_NAMESPACE);
 	(void)execvp(command[0], command);
 	return complain(command[0], EXIT_NO_COMMAND);
 }
