@@ -14,7 +14,7 @@
 #include "proto/lease/claim.h"
 #include "proto/lease/clock_correction.h"
 #include "proto/lease/epochs.h"
-#include "proto/lease/gated.h"
+#include "proto/lease/release.h"
 #include "proto/lease/invariants.h"
 #include "proto/lease/lease.h"
 #include "proto/lease/record.h"

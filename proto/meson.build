@@ -28,7 +28,7 @@ proto_sources = files(
   'lease/clock_correction.c',
   'lease/epochs.c',
   'lease/freshness.c',
-  'lease/gated.c',
+  'lease/release.c',
   'lease/hold.c',
   'lease/invariants.c',
   'lease/lease.c',

@@ -8,7 +8,7 @@
 
 #include "proto/fence/fence.h"
 #include "proto/fence/relay.h"
-#include "proto/lease/gated.h"
+#include "proto/lease/release.h"
 #include "proto/lease/retract.h"
 #include "proto/lease/sharing.h"
 #include "proto/lease/timing.h"

@@ -13,7 +13,7 @@
 #include "proto/lease/clock_correction.h"
 #include "proto/lease/epochs.h"
 #include "proto/lease/freshness.h"
-#include "proto/lease/gated.h"
+#include "proto/lease/release.h"
 #include "proto/lease/peer_limits.h"
 #include "proto/lease/record.h"
 #include "proto/lease/recovery.h"

@@ -61,7 +61,7 @@ enum {
 	 * matches a faster heartbeat only for the holder of its vote, and only if there are few
 	 * pages to check. */
 	PACE_LEAST_MS = 5,
-	/* The release time of a role that the packet gate silences; see gated.c. */
+	/* The release time of a role that the packet gate silences; see release.c. */
 	GATED_RELEASE_MS = 1,
 	/* The minimum lease of an owner whose program is about to be replaced. A busy host takes a
 	 * few hundred milliseconds to stop one process and start two. */

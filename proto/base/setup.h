@@ -34,7 +34,7 @@ struct timing {
  * clock: (lease + release) * (1 + drift) / (1 - drift), rounded up. */
 struct span timing_promise(struct timing timing);
 /* Returns `timing` with the short release time of a role that the packet gate silences; see
- * gated.c. */
+ * release.c. */
 struct timing timing_gated(struct timing timing);
 /* Returns `promise`, capped at the promise of the longest allowed timing. A longer promise is not
  * refused. */
@@ -108,7 +108,7 @@ struct setup_role {
 	 * be off */
 	bool on_proof;
 	/* the role has only addresses, so behind a packet gate it needs no release time; see
-	 * gated.c */
+	 * release.c */
 	bool is_gated;
 	/* Symmetric constraints, as sets of role indexes with a bit for each; see placement.c. */
 	uint64_t never_with; /* the roles with which this role never shares a node */

@@ -20,7 +20,7 @@
  * by the rate of the moment: see slew_expected.
  *
  * A slew that begins while no step is made is not known in time. The release mostly absorbs that;
- * a gated claim (gated.c) has none, so all that has to hold for it without a further step allows
+ * a gated claim (release.c) has none, so all that has to hold for it without a further step allows
  * for the worst slew: the lease end that others read, and what is kept for the next process.
  */
 #include "proto/lease/clock_correction.h"

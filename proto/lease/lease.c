@@ -8,7 +8,7 @@
 #include <assert.h>
 
 #include "proto/lease/clock_correction.h"
-#include "proto/lease/gated.h"
+#include "proto/lease/release.h"
 #include "proto/lease/sharing.h"
 #include "proto/lease/timing.h"
 #include "proto/lease/voter.h"

@@ -177,7 +177,7 @@ struct claim {
 	uint8_t grow_refused;   /* failed attempts in a row to cover the added resources */
 	uint64_t grow_seq;      /* first page that said `grown`; 0: the pages say `covers` */
 	struct instant grow_at; /* when the attempt to grow ends, or the next begins */
-	/* The claim's use of the packet gate; see gated.c. */
+	/* The claim's use of the packet gate; see release.c. */
 	bool is_gated;      /* the lease needs votes that were given for pages that said `gated` */
 	uint64_t gated_seq; /* this incarnation's last page that said `gated`; 0: none */
 	struct claim_policy policy;

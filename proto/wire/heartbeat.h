@@ -231,7 +231,7 @@ struct role_report {
 	/* the sender is releasing, and did not prove in time that its resources are down */
 	bool may_run;
 	bool expired; /* the sender is releasing, and counts no further vote; see retract.c */
-	bool gated;   /* the claim needs no time for a release; see gated.c */
+	bool gated;   /* the claim needs no time for a release; see release.c */
 	bool placed;  /* an operator chose the node, and no failback undoes that */
 	bool in_maintenance; /* the sender holds the role, and it or a resource is in maintenance */
 	/* the time left of the whole role's maintenance, rounded up, or 0 */

@@ -262,7 +262,7 @@ inline seek(n, e)
 	update(n, 0, 0)
 }
 
-/* --- gated.c */
+/* --- release.c */
 
 #ifdef GATE
 inline gate_stands(n)

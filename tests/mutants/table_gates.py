@@ -6,7 +6,7 @@ from mutant import Mutant
 GATES = [
     Mutant(
         "gated-without-a-gate",
-        "proto/lease/gated.c",
+        "proto/lease/release.c",
         "(m->gates >> r & 1) != 0 && ",
         "",
         "a claim is gated only where the gate stands",
@@ -22,7 +22,7 @@ GATES = [
     ),
     Mutant(
         "gated-lease-stays",
-        "proto/lease/gated.c",
+        "proto/lease/release.c",
         "instant_minus(silent_by, claim->release_limit)",
         "silent_by",
         "a lease that loses its gate ends a release earlier",
@@ -38,7 +38,7 @@ GATES = [
     ),
     Mutant(
         "gated-with-what-was-dropped",
-        "proto/lease/gated.c",
+        "proto/lease/release.c",
         "identities_cover(&file->identities, &claim->covers)",
         "1",
         "what an earlier file had is not behind the gate",

@@ -3,7 +3,7 @@
  * Voters promise less for a claim that the packet gate silences, and its owner never counts on more
  * than they promised.
  */
-#include "proto/lease/gated.h"
+#include "proto/lease/release.h"
 
 #include <check.h>
 #include <stdlib.h>

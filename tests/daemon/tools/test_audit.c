@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "proto/lease/gated.h"
+#include "proto/lease/release.h"
 #include "tests/suite.h"
 
 enum { ALPHA, BETA, MEMBERS, START_MS = 1000, END_MS = 3000, RELEASE_MS = 500 };

@@ -25,7 +25,7 @@
  * it is down. That takes a gate that fails: before a reload or an upgrade the owner asks for the
  * whole release, and waits until its leases rest on that.
  */
-#include "proto/lease/gated.h"
+#include "proto/lease/release.h"
 
 #include "proto/lease/lease.h"
 
