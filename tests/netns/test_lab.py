@@ -31,8 +31,8 @@ def test_a_second_owner_is_noticed_by_client_and_watcher(make):
 
 
 @pytest.mark.ci
-def test_a_machine_can_reset_only_itself(lab):
-    host = lab.host("alone")
+def test_a_machine_can_reset_only_itself(make):
+    host = make(roles=[]).members["alpha"].host
     files = "/proc/sysrq-trigger /dev/watchdog*"
     _, devices = host.run(["sh", "-c", f"stat -c %t:%T /dev/null {files} 2>/dev/null"])
     assert len(set(devices.split())) == 1
