@@ -14,11 +14,11 @@
 #include "proto/lease/claim.h"
 #include "proto/lease/clock_correction.h"
 #include "proto/lease/epochs.h"
-#include "proto/lease/release.h"
 #include "proto/lease/invariants.h"
 #include "proto/lease/lease.h"
 #include "proto/lease/record.h"
 #include "proto/lease/recovery.h"
+#include "proto/lease/release.h"
 #include "proto/lease/sharing.h"
 #include "proto/lease/snapshot.h"
 #include "proto/lease/timing.h"
@@ -59,6 +59,7 @@ static void init_roles(struct member *m, const struct setup *setup, struct insta
 		struct role *role = &m->roles[i];
 		role->id = setup->roles[i].id;
 		role->resources_fit = true;
+		role->release = setup->roles[i].release;
 		penalty_begin(m, i);
 		claim_begin(role, now);
 		role->claim.policy.seek_after = now;
@@ -120,7 +121,7 @@ void member_init(struct member *m, const struct setup *setup, const struct durab
 	snapshot_take_durable(m, durable);
 	membership_begin(m, durable, kept);
 	passive_begin(m, durable != NULL ? durable->witness_version : 0);
-	snapshot_begin(m, kept, now);
+	snapshot_begin(m, durable, kept, now);
 	if (kept != NULL)
 		added_begin(m);
 	two_node_begin(m, kept);
@@ -302,6 +303,9 @@ static void hear_of_host(struct step *step, const struct event *event)
 	} else if (event->kind == EVENT_GATES) {
 		gated_hear(step->m, event->as.gates);
 		step_changed(step);
+	} else if (event->kind == EVENT_RELEASE) {
+		step->m->roles[event->as.release.role].release = event->as.release.needed;
+		step_changed(step);
 	} else {
 		step->m->stray = event->as.is_stray;
 		step_changed(step);
@@ -346,6 +350,8 @@ static void hear_of_resources(struct step *step, const struct event *event)
 		election_failed(step, role, epoch);
 	else if (event->kind == EVENT_WORKS)
 		lease_prove(step, role, epoch, event->as.resources.at);
+	else if (event->kind == EVENT_RESTARTED)
+		restart_ended(step, event->as.restarted.role, event->as.restarted.verdict);
 }
 
 static void dispatch(struct step *step, const struct event *event)
@@ -365,6 +371,7 @@ static void dispatch(struct step *step, const struct event *event)
 	case EVENT_RELEASED:
 	case EVENT_FAILED:
 	case EVENT_WORKS:
+	case EVENT_RESTARTED:
 		hear_of_resources(step, event);
 		break;
 	case EVENT_FITNESS:
@@ -373,6 +380,7 @@ static void dispatch(struct step *step, const struct event *event)
 	case EVENT_STRAY:
 	case EVENT_WATCHDOG:
 	case EVENT_GATES:
+	case EVENT_RELEASE:
 	case EVENT_WRITES:
 		hear_of_host(step, event);
 		break;
@@ -399,9 +407,6 @@ static void dispatch(struct step *step, const struct event *event)
 		break;
 	case EVENT_DISARM:
 		disarm_requested(step, event);
-		break;
-	case EVENT_RESTARTED:
-		restart_ended(step, event->as.restarted.role, event->as.restarted.verdict);
 		break;
 	case EVENT_MAINTENANCE:
 		maintenance_hear(step, event);

@@ -274,3 +274,7 @@ struct span member_release_limit(const struct member *m, uint8_t role);
 /* Returns how long after the lease end the other members wait: member_release_limit, or less if the
  * packet gate silences the role before it is down. */
 struct span member_silent_after(const struct member *m, uint8_t role);
+/* Returns the release that this member asks for if it claims the role without a packet gate. */
+struct span member_release_needed(const struct member *m, uint8_t role);
+/* Returns whether member_release_limit is as long as that. */
+bool member_release_is_promised(const struct member *m, uint8_t role);

@@ -8,6 +8,7 @@
 
 #include "proto/fence/fence.h"
 #include "proto/fence/relay.h"
+#include "proto/lease/long_promise.h"
 #include "proto/lease/release.h"
 #include "proto/lease/retract.h"
 #include "proto/lease/sharing.h"
@@ -126,7 +127,7 @@ static void fill_candidate(const struct member *m, uint8_t r, struct instant now
 	report->fences = m->setup->roles[r].fences;
 	report->may_run = role->claim.may_run;
 	report->expired = retract_is_offered(m, r, now);
-	report->gated = gated_is_declared(m, r);
+	report->release = release_declared(m, r, now);
 	report->successor = names_successor(m, role, now) ? role->claim.successor : 0;
 	report->placed = role->claim.policy.placed;
 	maintenance_fill_report(&role->claim, now, report);
@@ -145,9 +146,11 @@ static bool fill_role(const struct member *m, uint8_t r, struct instant now,
 		report->by = role->voter.by;
 		report->endless = role->voter.endless;
 	}
+	report->abstains = long_promise_is_forgotten(m, r);
 	if (member_is_candidate(m, r))
 		fill_candidate(m, r, now, report);
-	return report->is_candidate || report->top != 0 || report->record.epoch != 0;
+	return report->is_candidate || report->top != 0 || report->record.epoch != 0 ||
+	       report->abstains;
 }
 
 /* The other members ignore the claims of a witness, so a witness reports an orphan as a stray. */
@@ -167,7 +170,7 @@ static void fill_sender(const struct member *m, struct instant now, struct heart
 	page->sender = m->self_id;
 	page->stamp = (struct stamp){m->incarnation, m->seq};
 	page->timing = declared_timing(m, now);
-	page->longest_promise = m->longest_promise;
+	page->longest_promise = long_promise_longest(m);
 	page->voters = m->voters_id;
 	page->has_generation = m->membership.speaks;
 	page->config = m->setup->config_digest;
@@ -220,11 +223,27 @@ static size_t drop_copies(struct role_report *report)
 	return before - wire_role_bytes(report);
 }
 
+/* Drops what a later page can do without until `report` fits, and returns the new length. */
+static size_t make_room(struct heartbeat *page, struct role_report *report, size_t length,
+                        size_t room)
+{
+	if (page->role_count < 2)
+		length -= drop_paths(page);
+	if (length > room && page->role_count == 0)
+		length -= drop_copies(report);
+	if (length > room && page->role_count == 0 && page->roles_id != 0) {
+		page->roles_id = 0;
+		length -= WIRE_LIST_BYTES;
+	}
+	return length;
+}
+
 /* Fills the page with the roles that come next, as many as fit. */
 static void fill_roles(struct member *m, struct instant now, struct heartbeat *page)
 {
 	const bool is_common = listed_by_all(m, now);
 	uint8_t long_ones = 0;
+	size_t releases_head = WIRE_RELEASES_HEAD_BYTES;
 	fill_list(m, is_common, page);
 	/* The length includes the header of the identities section, which no role's size counts. */
 	size_t length = wire_bytes(page) + WIRE_SECTION_BYTES;
@@ -240,16 +259,18 @@ static void fill_roles(struct member *m, struct instant now, struct heartbeat *p
 			report->number = (uint8_t)(m->next_page_role + 1);
 		const size_t brief = wire_brief_bytes(page, report);
 		length += brief > 0 ? brief : wire_role_bytes(report);
+		if (wire_release_bytes(report) > 0) {
+			length += releases_head + wire_release_bytes(report);
+			releases_head = 0;
+		}
 		const size_t room = WIRE_BODY_BYTES - (brief > 0 ? NEWS_BYTES : 0u);
-		if (length > room && !m->first_page && page->role_count < 2)
-			length -= drop_paths(page);
-		if (length > room && !m->first_page && page->role_count == 0)
-			length -= drop_copies(report);
+		if (length > room && !m->first_page)
+			length = make_room(page, report, length, room);
 		if (length > room)
 			break;
 		long_ones = (uint8_t)(long_ones + (brief == 0));
-		if (report->gated)
-			gated_sent(m, m->next_page_role);
+		if (report->claim != CLAIM_NONE)
+			release_sent(m, m->next_page_role, report->release);
 		page->role_count++;
 		m->next_page_role++;
 	}

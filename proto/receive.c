@@ -13,10 +13,10 @@
 #include "proto/lease/clock_correction.h"
 #include "proto/lease/epochs.h"
 #include "proto/lease/freshness.h"
-#include "proto/lease/release.h"
 #include "proto/lease/peer_limits.h"
 #include "proto/lease/record.h"
 #include "proto/lease/recovery.h"
+#include "proto/lease/release.h"
 #include "proto/lease/retract.h"
 #include "proto/lease/role_table.h"
 #include "proto/lease/voter.h"
@@ -57,9 +57,10 @@ static struct instant vote_free_at(const struct step *step, uint8_t r,
 	     stamp_continues((struct stamp){m->incarnation, m->seq}, report->by)))
 		return step->now;
 	uint8_t holder = member_index(m, report->holder);
-	struct span promise = timing_promise(m->timing);
+	struct span promise = timing_promise(timing_with_release(m->timing, release_whole(m, r)));
 	if (holder != NO_MEMBER && m->peers[holder].heard.incarnation != 0)
-		promise = gated_promise(m->peers[holder].timing, &m->peers[holder].roles[r].report);
+		promise =
+		    release_promise(m->peers[holder].timing, &m->peers[holder].roles[r].report);
 	if (report->endless)
 		return fence_covers(m, report, since, step->now) ? step->now : INSTANT_NEVER;
 	struct instant at_most = instant_plus(step->now, promise);
@@ -119,12 +120,12 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 {
 	struct member *m = step->m;
 	const struct instant fresh_until = fresh_until_of(step, page, echoed);
-	struct role_report believed;
-	const struct role_report *report = &believed;
+	struct role_report believed, *const report = &believed;
 	if (!listed_in_full(m, page, said, &believed))
 		return true;
-	const bool has_epochs = peer_limits_role(step, sender, &believed);
-	epochs_hear_role(step, report, instant_before(step->now, fresh_until));
+	const bool has_epochs = peer_limits_role(step, sender, &believed),
+		   is_fresh = instant_before(step->now, fresh_until);
+	epochs_hear_role(step, report, is_fresh);
 	/* The role's epochs must be handed on, even if only other members have the role; see
 	 * handover.c and rebuild.c. */
 	if ((m->membership.stored.is_unsettled || rebuild_is_pending(m)) && report->top != 0)
@@ -153,7 +154,8 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 	    .penalty_fell_at = penalty_fell_at(heard, report, step->now),
 	    .fresh_until = fresh_until,
 	    .same_since = since,
-	    .promise = gated_promise(page->timing, report),
+	    .promise = release_promise(page->timing, report),
+	    .usual_promise = timing_promise(page->timing),
 	    .vote_free_at = free_at,
 	    .failed_at = note_peer_failure(&m->roles[r], page->sender, heard, report, step->now),
 	};
@@ -169,7 +171,6 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 	/* Only a fresh page changes votes, even for `none`: a sender whose disk was lost may have
 	 * used its numbers before, and a replayed page of that incarnation may be newer by
 	 * number. */
-	bool is_fresh = instant_before(step->now, fresh_until);
 	if (report->is_candidate && report->claim != CLAIM_NONE && is_fresh)
 		hear_claim(step, r, sender);
 	else if (report->is_candidate && report->claim == CLAIM_NONE &&

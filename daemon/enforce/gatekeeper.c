@@ -532,7 +532,7 @@ static void report(const struct gatekeeper *keeper, uint8_t role, bool is_silenc
 	const struct setup *setup = &keeper->settings.config->setup;
 	char release[SPAN_TEXT_BYTES];
 
-	span_text((is_silenced ? timing_gated(setup->timing) : setup->timing).release, release);
+	span_text(is_silenced ? span_ms(GATED_RELEASE_MS) : setup->timing.release, release);
 	log_write(keeper->settings.log, is_silenced ? LEVEL_INFO : LEVEL_WARNING,
 	          is_silenced ? "%s: the packet gate silences the role on this node, so its "
 	                        "release time (the time to stop after the lease ends) is %s"

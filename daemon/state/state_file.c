@@ -13,6 +13,8 @@
 
 static const uint8_t magic[8] = {'f', 'a', 'i', 'l', 'o', 'v', 'e', 'r'};
 
+/* The version of a state without long promises, with which a downgrade stays possible. */
+enum { VERSION_PLAIN = 2 };
 enum { FLAG_PAUSED = 1 };
 enum { FLAG_UNSETTLED = 1, FLAG_JOINING = 2, FLAG_OTHERS_OFF = 4, FLAG_CONTESTED = 8 };
 enum { SUCCESSION_FLAGS = 15 };
@@ -80,6 +82,11 @@ static void put_body(struct writer *out, const struct durable *durable)
 	put_succession(out,
 	               succession_is_blank(&durable->succession) ? &blank : &durable->succession);
 	writer_put(out, durable->succession.cluster_id, 8);
+	if (durable->long_promise.roles == 0)
+		return;
+	writer_put(out, (uint64_t)durable->long_promise.span.ns, 8);
+	writer_put(out, durable->long_promise.roles, 8);
+	writer_put(out, durable->roles_id, 8);
 }
 
 size_t state_file_encode(const struct state_owner *owner, const struct durable *durable,
@@ -91,7 +98,7 @@ size_t state_file_encode(const struct state_owner *owner, const struct durable *
 	assert(durable->role_count <= ROLES_MAX);
 	for (size_t i = 0; i < sizeof magic; i++)
 		writer_put(&out, magic[i], 1);
-	writer_put(&out, STATE_FILE_VERSION, 2);
+	writer_put(&out, durable->long_promise.roles != 0 ? STATE_FILE_VERSION : VERSION_PLAIN, 2);
 	writer_put(&out, 0, 2); /* the body's length, which is patched in below */
 	writer_put(&out, owner->cluster, 8);
 	writer_put(&out, owner->member, 8);
@@ -250,6 +257,16 @@ static bool get_succession(struct reader *body, uint64_t version, struct durable
 	return succession_is_blank(succession) || succession_is_sound(succession, &durable->voters);
 }
 
+static bool get_long_promise(struct reader *body, uint64_t version, struct durable *durable)
+{
+	if (version <= VERSION_PLAIN)
+		return true;
+	const uint64_t span = reader_take(body, 8);
+	durable->long_promise = (struct long_promise){{(int64_t)span}, reader_take(body, 8)};
+	durable->roles_id = reader_take(body, 8);
+	return span <= INT64_MAX / 4 && durable->long_promise.roles != 0;
+}
+
 enum code state_file_decode(const uint8_t *bytes, size_t length, struct state_owner *owner,
                             struct durable *durable, struct error *error)
 {
@@ -271,7 +288,8 @@ enum code state_file_decode(const uint8_t *bytes, size_t length, struct state_ow
 	good = get_voters(&body, &found.voters) && get_roles(&body, &found);
 	found.witness_version = reader_take(&body, 8);
 	found.state_id = (uint32_t)reader_take(&body, 4);
-	good = good && get_succession(&body, version, &found) && found.incarnation != 0 &&
+	good = good && get_succession(&body, version, &found) &&
+	       get_long_promise(&body, version, &found) && found.incarnation != 0 &&
 	       promise <= INT64_MAX / 4 && (flags & ~(uint64_t)FLAG_PAUSED) == 0 &&
 	       !body.truncated && body.left == 0;
 	if (!good)

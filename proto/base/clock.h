@@ -46,6 +46,16 @@ static inline struct span span_divided(struct span a, int64_t n)
 	return (struct span){a.ns / n};
 }
 
+static inline struct span span_longer(struct span a, struct span b)
+{
+	return a.ns > b.ns ? a : b;
+}
+
+static inline struct span span_shorter(struct span a, struct span b)
+{
+	return a.ns < b.ns ? a : b;
+}
+
 static inline struct instant instant_plus(struct instant t, struct span d)
 {
 	return (struct instant){t.ns + d.ns};

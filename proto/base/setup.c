@@ -58,11 +58,31 @@ struct span timing_promise(struct timing timing)
 	return (struct span){(covered * fast + slow - 1) / slow};
 }
 
-struct timing timing_gated(struct timing timing)
+bool release_is_gated(struct span release)
 {
-	if (timing.release.ns > span_ms(GATED_RELEASE_MS).ns)
-		timing.release = span_ms(GATED_RELEASE_MS);
+	return release.ns > 0 && release.ns <= span_ms(GATED_RELEASE_MS).ns;
+}
+
+struct timing timing_with_release(struct timing timing, struct span release)
+{
+	if (release_is_gated(release) || release.ns > timing.release.ns)
+		timing.release = release;
 	return timing;
+}
+
+/* A passive witness also has to cover the lease during a change of the program. */
+struct span setup_release(const struct setup *setup, struct timing timing, struct span wanted)
+{
+	if (wanted.ns <= timing.release.ns)
+		return timing.release;
+	struct span most = span_ms(TIMING_MAX_MS);
+	if (setup_passive(setup) != NO_MEMBER) {
+		const int64_t covered_s =
+		    WITNESS_PROMISE_MS / 1000 * (1000 - DRIFT_PER_MILLE) / (1000 + DRIFT_PER_MILLE);
+		const struct span lease = span_longer(timing.lease, span_ms(CHANGE_LEASE_MS));
+		most.ns = span_ms(covered_s * 1000).ns - lease.ns;
+	}
+	return span_longer(timing.release, span_shorter(wanted, most));
 }
 
 struct span setup_gated_promise(const struct setup *setup)
@@ -73,7 +93,8 @@ struct span setup_gated_promise(const struct setup *setup)
 		passive |= setup->members[i].votes && setup->members[i].is_passive;
 	}
 	const bool needs_passive = passive && voters - 2 < quorum_of(voters);
-	return timing_promise(needs_passive ? setup->timing : timing_gated(setup->timing));
+	return timing_promise(
+	    timing_with_release(setup->timing, span_ms(needs_passive ? 0 : GATED_RELEASE_MS)));
 }
 
 struct span promise_capped(struct span promise)

@@ -27,15 +27,18 @@ struct timing {
 	struct span heartbeat; /* the interval between heartbeats to every other member */
 	/* how long a vote supports an owner, counted from when the owner sent its heartbeat */
 	struct span lease;
-	struct span release; /* forced release of all resources takes at most this long */
+	/* a forced release takes at most this long, unless the role has a release of its own */
+	struct span release;
 };
 
 /* Returns how long a grant to a claimant with this timing binds the voter, on the voter's own
  * clock: (lease + release) * (1 + drift) / (1 - drift), rounded up. */
 struct span timing_promise(struct timing timing);
-/* Returns `timing` with the short release time of a role that the packet gate silences; see
- * release.c. */
-struct timing timing_gated(struct timing timing);
+/* Returns whether `release` is the short one of a role that the packet gate silences. */
+bool release_is_gated(struct span release);
+/* Returns `timing` for a role with this release of its own: 0 for none, GATED_RELEASE_MS, or one
+ * that counts if it is longer; see lease/release.c. */
+struct timing timing_with_release(struct timing timing, struct span release);
 /* Returns `promise`, capped at the promise of the longest allowed timing. A longer promise is not
  * refused. */
 struct span promise_capped(struct span promise);
@@ -110,6 +113,8 @@ struct setup_role {
 	/* the role has only addresses, so behind a packet gate it needs no release time; see
 	 * release.c */
 	bool is_gated;
+	/* the role's own release as far as the file tells, or 0; EVENT_RELEASE replaces it */
+	struct span release;
 	/* Symmetric constraints, as sets of role indexes with a bit for each; see placement.c. */
 	uint64_t never_with; /* the roles with which this role never shares a node */
 	/* the roles with which this role shares a node only if there is no other node */
@@ -197,6 +202,9 @@ static inline unsigned setup_role_load(const struct setup_role *role)
 /* Returns the promise that the takeover of a gated role waits for. This is the whole promise if the
  * takeover needs a passive witness, because such a witness makes no shorter promise. */
 struct span setup_gated_promise(const struct setup *setup);
+/* Returns the release of a role without a gate that asks for `wanted`: no less than that of
+ * `timing`, and no more than a page may declare and a passive witness can promise. */
+struct span setup_release(const struct setup *setup, struct timing timing, struct span wanted);
 /* Returns, for a pair, the time from the last heartbeat of a lost owner until the other node may
  * start the owner's roles, if the first run of the fence agents succeeds. */
 struct span setup_pair_takeover(const struct setup *setup);

@@ -82,6 +82,19 @@ static void view_earlier_contact(const struct last_contact *contact, struct inst
 	view->stray = contact->stray;
 }
 
+/* For an operator, a member that abstains for one role has not joined yet. */
+static bool abstains(const struct member *m)
+{
+	return m->abstaining || m->long_promises.forgotten != 0;
+}
+
+static struct instant abstention_end(const struct member *m)
+{
+	return instant_later(m->abstaining ? m->abstain_until : INSTANT_PAST,
+	                     m->long_promises.forgotten != 0 ? m->long_promises.forgotten_until
+	                                                     : INSTANT_PAST);
+}
+
 void member_view_peer(const struct member *m, uint8_t member, struct instant now,
                       struct peer_view *view)
 {
@@ -95,7 +108,7 @@ void member_view_peer(const struct member *m, uint8_t member, struct instant now
 		    .incarnation = m->incarnation,
 		    .paused = m->paused,
 		    .relearning = m->relearning,
-		    .abstaining = m->abstaining,
+		    .abstaining = abstains(m),
 		    .leaving = m->leaving,
 		    .stray = m->stray,
 		    .disk_fails = peer->readiness.disk_fails,
@@ -119,6 +132,8 @@ void member_view_peer(const struct member *m, uint8_t member, struct instant now
 	view->paused = peer->paused;
 	view->relearning = peer->relearning;
 	view->abstaining = peer->abstaining;
+	for (uint8_t r = 0; r < m->role_count; r++)
+		view->abstaining |= peer->roles[r].report.abstains;
 	view->leaving = peer->leaving;
 	/* A peer sets its own `leaving` flag only once its roles are down, so check its role
 	 * reports too. */
@@ -393,8 +408,8 @@ void member_view(const struct member *m, struct instant now, struct member_view 
 	    .votes_needed = quorum_of(m->voters.count),
 	    .slow_ppm = m->slew.ppm,
 	    .relearning = m->relearning,
-	    .abstaining = m->abstaining,
-	    .abstains_for = m->abstaining ? until(now, m->abstain_until) : (struct span){0},
+	    .abstaining = abstains(m),
+	    .abstains_for = abstains(m) ? until(now, abstention_end(m)) : (struct span){0},
 	    .paused = m->paused,
 	    .file_voters_differ = m->file_voters_differ,
 	    .disarmed_for = until(now, m->disarm.until),

@@ -424,7 +424,7 @@ void fence_learn(struct step *step, const struct fence_news *news)
 			heard->was_off |= heard->report.claim == CLAIM_HOLDING ||
 			                  heard->report.claim == CLAIM_RELEASING;
 			heard->report.claim = CLAIM_NONE;
-			heard->report.gated = false;
+			heard->report.release = (struct span){0};
 			heard->report.phase = PHASE_DOWN;
 		}
 	}

@@ -16,7 +16,9 @@
 #include "proto/lease/epochs.h"
 #include "proto/lease/hold.h"
 #include "proto/lease/lease.h"
+#include "proto/lease/long_promise.h"
 #include "proto/lease/record.h"
+#include "proto/lease/release.h"
 #include "proto/lease/retract.h"
 #include "proto/lease/sharing.h"
 #include "proto/lease/voter.h"
@@ -172,7 +174,8 @@ bool claim_is_stored(const struct member *m, uint8_t r)
 		used = m->epoch_jump;
 	return m->persisted >= m->incarnation_write_seq && used < m->reserved_on_disk &&
 	       !record_newer(&role->record, &role->stored) &&
-	       timing_promise(m->timing).ns <= m->longest_on_disk.ns;
+	       timing_promise(m->timing).ns <= m->longest_on_disk.ns &&
+	       long_promise_is_stored(m, r, release_whole(m, r));
 }
 
 void claim_begin(struct role *role, struct instant now)
@@ -213,6 +216,7 @@ bool claim_seek(struct step *step, uint8_t r)
 	claim->forced = false;
 	claim->is_held = claim->is_gated = false;
 	enter(step, r, CLAIM_SEEKING);
+	release_begin(m, r);
 	return true;
 }
 

@@ -93,6 +93,8 @@ static void count_gained(struct member *m, struct span gained)
 	/* An abstention that was over at the previous step is not revived. */
 	if (m->abstaining)
 		m->abstain_until = instant_shift(m->abstain_until, gained.ns);
+	m->long_promises.forgotten_until =
+	    instant_shift(m->long_promises.forgotten_until, gained.ns);
 }
 
 static void log_slew(struct step *step, struct slew *slew)
@@ -196,7 +198,7 @@ struct instant slew_kept_promise(const struct member *m, uint8_t r)
 	if (voter->holder == 0 || instant_reached(m->now, voter->until))
 		return voter->until;
 	const uint8_t holder = member_index(m, voter->holder);
-	if (holder == NO_MEMBER || !m->peers[holder].roles[r].report.gated)
+	if (holder == NO_MEMBER || !release_is_gated(m->peers[holder].roles[r].report.release))
 		return voter->until;
 	return instant_plus(voter->until,
 	                    span_divided(instant_since(voter->until, voter->renewed_at), WORST));

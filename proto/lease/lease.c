@@ -29,10 +29,13 @@ struct support {
 	/* the digest of the generation that counts beside this member's, or 0 */
 	uint64_t neighbour;
 	struct tally until;
-	/* the tally of only those votes that cover the whole release time */
-	struct tally ungated;
 	struct tally asked;
-	struct span release;
+	/* For each member, the lease end that its vote supports, and the release that it promises
+	 * after that. The release is 0 if the member has given no vote. */
+	struct {
+		struct instant until;
+		struct span release;
+	} of[MEMBERS_MAX];
 };
 
 /* A peer's vote counts from the moment this node sent the page that the vote names in `by`, for as
@@ -55,15 +58,15 @@ static void add_vote(const struct member *m, uint8_t r, uint8_t peer, uint64_t f
 	if (report->by.incarnation != m->incarnation || report->by.seq < first_seq)
 		return;
 	const struct sent *sent = sent_find(&m->sent, report->by.seq);
-	const bool is_gated = report->by.seq <= claim->gated_seq;
-	if (sent == NULL || (is_gated && !gated_is_silenced(m, r)))
+	if (sent == NULL)
 		return;
-	if (!is_gated)
-		tally_add(&support->ungated, instant_plus(sent->at, sent->lease));
-	tally_add(&support->until, instant_plus(sent->at, sent->lease));
+	const struct span release = release_of_page(claim, sent);
+	if (release_is_gated(release) && !gated_is_silenced(m, r))
+		return;
+	support->of[peer].until = instant_plus(sent->at, sent->lease);
+	support->of[peer].release = release;
+	tally_add(&support->until, support->of[peer].until);
 	tally_add(&support->asked, sent->at);
-	if (sent->release.ns < support->release.ns)
-		support->release = sent->release;
 }
 
 /* This member's own vote counts only for the resources that it was given for. Resources that the
@@ -83,19 +86,17 @@ static void add_own_vote(const struct step *step, uint8_t r, const struct identi
 	 * covers. */
 	struct timing timing = declared_to_self(m);
 	struct instant covered = instant_minus(voter->until, timing.release);
-	struct instant until = instant_plus(step->now, timing.lease);
-	tally_add(&support->until, instant_earlier(until, covered));
-	tally_add(&support->ungated, instant_earlier(until, covered));
+	struct instant until = instant_earlier(instant_plus(step->now, timing.lease), covered);
+	support->of[m->setup->self].until = until;
+	support->of[m->setup->self].release = instant_since(voter->until, until);
+	tally_add(&support->until, until);
 	tally_add(&support->asked, step->now);
-	if (timing.release.ns < support->release.ns)
-		support->release = timing.release;
 }
 
 static struct support support_without(const struct step *step, uint8_t r, uint8_t voter)
 {
 	const struct member *m = step->m;
-	struct support support = {.neighbour = m->membership.previous,
-	                          .release = m->timing.release};
+	struct support support = {.neighbour = m->membership.previous};
 	add_own_vote(step, r, &m->roles[r].claim.covers, &support);
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
 		if (p != m->setup->self && p != voter)
@@ -109,8 +110,7 @@ static struct support support_in_successor(const struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
 	const struct claim *claim = &m->roles[r].claim;
-	struct support support = {.neighbour = m->membership.successor,
-	                          .release = m->timing.release};
+	struct support support = {.neighbour = m->membership.successor};
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		if (!voters_contain(&m->membership.successor_voters, m->setup->members[p].id))
 			continue;
@@ -127,11 +127,24 @@ bool lease_needs_proofs(const struct claim *claim)
 	return claim->proven_epoch != 0 && claim->proven_epoch == claim->epoch;
 }
 
-static bool needs_no_gate(const struct claim *claim, const struct support *support, uint8_t voters)
+/* Returns the longest release that a majority has promised after `end`, or 0 if no majority
+ * supports the lease for that long. The tally sorts spans as well as instants. */
+static struct span release_after(const struct member *m, const struct support *support,
+                                 struct instant end, uint8_t voters)
 {
-	const struct instant until = tally_majority(&support->ungated, voters);
-	return instant_reached(until, claim->lease_end) &&
-	       support->release.ns >= claim->release_limit.ns;
+	struct tally releases = {0};
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (support->of[p].release.ns > 0 && instant_reached(support->of[p].until, end))
+			tally_add(&releases, (struct instant){support->of[p].release.ns});
+	return span_longer((struct span){tally_majority(&releases, voters).ns}, (struct span){0});
+}
+
+static void set_release(struct member *m, uint8_t r, struct span promised)
+{
+	struct claim *claim = &m->roles[r].claim;
+	claim->is_gated = release_is_gated(promised);
+	claim->release_limit =
+	    claim->is_gated ? m->timing.release : span_shorter(promised, release_whole(m, r));
 }
 
 /* Returns whether the lease may rest on the owner's own vote, because its partner in a pair is
@@ -152,26 +165,29 @@ static uint8_t gather_support(struct step *step, uint8_t r, struct support *supp
 	*support = support_without(step, r, NO_MEMBER);
 	if (!rests_on_own_vote(step, r, support))
 		return m->voters.count;
-	*support = (struct support){.release = m->timing.release};
+	*support = (struct support){0};
 	add_own_vote(step, r, &m->roles[r].claim.covers, support);
 	m->pair.own_until = instant_later(m->pair.own_until, m->roles[r].voter.until);
 	return 1;
 }
 
-static void extend(struct claim *claim, const struct support *support, uint8_t voters)
+static void extend(struct member *m, uint8_t r, const struct support *support, uint8_t voters)
 {
+	struct claim *claim = &m->roles[r].claim;
 	/* confirmed_at advances even while an earlier, longer lease still counts. */
 	struct instant asked = tally_majority(&support->asked, voters);
 	claim->confirmed_at = instant_later(claim->confirmed_at, asked);
 	struct instant until = tally_majority(&support->until, voters);
 	if (lease_needs_proofs(claim))
 		until = instant_earlier(until, claim->proven_until);
-	if (instant_before(claim->lease_end, until)) {
+	const bool is_extended = instant_before(claim->lease_end, until);
+	if (is_extended)
 		claim->lease_end = until;
-		claim->release_limit = support->release;
-		claim->is_gated = true;
-	}
-	claim->is_gated = claim->is_gated && !needs_no_gate(claim, support, voters);
+	else if (!claim->is_gated && member_release_is_promised(m, r))
+		return;
+	const struct span promised = release_after(m, support, claim->lease_end, voters);
+	if (is_extended || promised.ns > member_silent_after(m, r).ns)
+		set_release(m, r, promised);
 }
 
 bool lease_update(struct step *step, uint8_t r)
@@ -184,10 +200,10 @@ bool lease_update(struct step *step, uint8_t r)
 		return false;
 	struct support support;
 	const uint8_t voters = gather_support(step, r, &support);
-	extend(claim, &support, voters);
+	extend(m, r, &support, voters);
 	if (m->membership.successor != 0 && claim->state != CLAIM_SEEKING) {
 		support = support_in_successor(step, r);
-		extend(claim, &support, m->membership.successor_voters.count);
+		extend(m, r, &support, m->membership.successor_voters.count);
 	}
 	return true;
 }
@@ -224,14 +240,16 @@ static void add_all(const struct step *step, uint8_t r, uint64_t first_seq, stru
 bool lease_rests_on(struct step *step, uint8_t r, uint64_t seq)
 {
 	struct claim *claim = &step->m->roles[r].claim;
-	struct support support = {.neighbour = step->m->membership.previous,
-	                          .release = step->m->timing.release};
+	struct support support = {.neighbour = step->m->membership.previous};
 	add_all(step, r, seq, &support);
 	struct instant until = tally_majority(&support.until, step->m->voters.count);
 	if (!instant_before(step->now, until))
 		return false;
 	claim->first_seq = seq;
 	lease_shorten(claim, until);
+	const struct span promised = release_after(step->m, &support, until, step->m->voters.count);
+	if (promised.ns < member_silent_after(step->m, r).ns)
+		set_release(step->m, r, promised);
 	return true;
 }
 

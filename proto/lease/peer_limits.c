@@ -127,7 +127,8 @@ static void take_out_claim(struct role_report *report)
 	report->is_candidate = false;
 	report->claim = CLAIM_NONE;
 	report->claim_epoch = report->successor = report->penalty = 0;
-	report->placed = report->expired = report->gated = false;
+	report->placed = report->expired = false;
+	report->release = (struct span){0};
 }
 
 /* A member that lost its disk, or got an old copy back, continues from the incarnation that others

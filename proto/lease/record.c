@@ -9,6 +9,7 @@
 #include <assert.h>
 
 #include "proto/lease/epochs.h"
+#include "proto/lease/long_promise.h"
 #include "proto/lease/voter.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
@@ -115,6 +116,7 @@ void record_persisted(struct step *step, uint64_t write_seq)
 		m->reserved_on_disk = m->reserved_epoch;
 	if (write_seq >= m->longest_write_seq)
 		m->longest_on_disk = m->longest_promise;
+	long_promise_persisted(m, write_seq);
 	for (uint8_t r = 0; r < m->role_count; r++) {
 		struct role *role = &m->roles[r];
 		if (m->persisted < role->record_write_seq ||
@@ -209,6 +211,7 @@ void record_reserve(struct step *step)
 	 * raised. */
 	record_need_promise(step, timing_promise(m->timing));
 	forget_lapsed_promises(step);
+	long_promise_update(step);
 	if (used + EPOCH_BLOCK / 2 <= m->reserved_epoch || m->reserved_epoch == EPOCH_MAX)
 		return;
 	m->reserved_epoch = epoch_block_end(used);

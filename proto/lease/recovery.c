@@ -12,6 +12,7 @@
  */
 #include "proto/lease/recovery.h"
 
+#include "proto/lease/long_promise.h"
 #include "proto/lease/peer_limits.h"
 #include "proto/state/step.h"
 #include "proto/state/voter_set.h"
@@ -53,7 +54,7 @@ static void distrust_state(struct step *step)
 	recovery_refresh(m);
 	m->abstaining = true;
 	m->abstain_until =
-	    instant_later(m->abstain_until, instant_plus(step->now, m->longest_promise));
+	    instant_later(m->abstain_until, instant_plus(step->now, long_promise_longest(m)));
 }
 
 /* Peers remember a later incarnation of this member than it does itself: its stored state was lost

@@ -22,15 +22,18 @@
  */
 #include "proto/lease/retract.h"
 
+#include "proto/lease/long_promise.h"
 #include "proto/lease/voter.h"
 
-/* Without a watchdog the owner lives to free its votes as soon as the role is down. Until then the
- * renewals keep a successor from starting beside a script that is known to be stopping still. The
- * same holds for a host that outlives `release` in spite of its watchdog. */
+/* A host is reset by its watchdog, or by the daemon if a role with its own release is late. Any
+ * other owner lives to free its votes as soon as the role is down. Until then the renewals keep a
+ * successor from starting beside a script that is known to be stopping still. The same holds for a
+ * host that outlives `release` although it should have been reset. */
 bool retract_is_offered(const struct member *m, uint8_t r, struct instant now)
 {
 	const struct claim *claim = &m->roles[r].claim;
-	const bool is_reset = m->setup->has_watchdog || m->has_watchdog;
+	const bool is_reset =
+	    m->setup->has_watchdog || m->has_watchdog || m->roles[r].release.ns != 0;
 	return is_reset && !claim->may_run && claim->state == CLAIM_RELEASING && claim->forced &&
 	       instant_reached(now, claim->lease_end);
 }
@@ -51,7 +54,7 @@ static struct span recent_corrections(const struct member *m, struct instant now
 void retract_note_correction(struct member *m, struct instant now, struct span by)
 {
 	m->corrected = span_plus(recent_corrections(m, now), by);
-	const struct span concerned = span_plus(m->longest_promise, m->corrected);
+	const struct span concerned = span_plus(long_promise_longest(m), m->corrected);
 	m->corrected_until = instant_later(m->corrected_until, instant_plus(now, concerned));
 }
 

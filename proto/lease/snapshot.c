@@ -11,10 +11,11 @@
 #include "proto/lease/claim.h"
 #include "proto/lease/clock_correction.h"
 #include "proto/lease/epochs.h"
-#include "proto/lease/release.h"
 #include "proto/lease/lease.h"
+#include "proto/lease/long_promise.h"
 #include "proto/lease/record.h"
 #include "proto/lease/recovery.h"
+#include "proto/lease/release.h"
 #include "proto/lease/sharing.h"
 #include "proto/lease/voter.h"
 #include "proto/state/peers.h"
@@ -210,7 +211,7 @@ void member_find_remains(struct member *m, uint8_t r, uint64_t epoch, struct ins
 	const struct kept_role kept = {.claim = CLAIM_RELEASING,
 	                               .covers = m->setup->roles[r].identities,
 	                               .lease_end = now,
-	                               .release_limit = m->timing.release};
+	                               .release_limit = release_whole(m, r)};
 	assert(role->claim.state == CLAIM_NONE && member_is_candidate(m, r));
 	/* Any epoch will do to give a role up, but it must be one that this member can have
 	 * used. */
@@ -288,7 +289,8 @@ static void snapshot_take_kept(struct member *m, const struct kept *kept, struct
 		take_history(m, kept);
 }
 
-void snapshot_begin(struct member *m, const struct kept *kept, struct instant now)
+void snapshot_begin(struct member *m, const struct durable *durable, const struct kept *kept,
+                    struct instant now)
 {
 	const struct span promise = timing_promise(m->timing);
 	m->granted = m->timing;
@@ -303,6 +305,7 @@ void snapshot_begin(struct member *m, const struct kept *kept, struct instant no
 	/* The disk may be an image from before the founding, whose state id has voted since. */
 	if (kept == NULL && !membership_has_cluster(m))
 		m->state_id = m->next_state_id = STATE_ID_UNKNOWN;
+	long_promise_begin(m, durable, kept);
 	m->abstaining = instant_before(now, m->abstain_until);
 	for (uint8_t r = 0; r < m->role_count; r++)
 		m->roles[r].stored_vote = record_vote_of(m, &m->roles[r]);
@@ -342,6 +345,8 @@ uint64_t member_durable(const struct member *m, struct durable *out)
 	    .incarnation = m->incarnation,
 	    .reserved_epoch = m->reserved_epoch,
 	    .longest_promise = m->longest_promise,
+	    .long_promise = m->long_promises.newest,
+	    .roles_id = m->long_promises.newest.roles != 0 ? m->roles_id : 0,
 	    .paused = m->paused,
 	    .pause_counter = m->pause_counter,
 	    .state_id = m->next_state_id,
@@ -401,6 +406,7 @@ void member_keep(const struct member *m, struct kept *out)
 		    .until = slew_kept_promise(m, r),
 		    .renewed_at = role->voter.renewed_at,
 		    .endless = role->voter.endless,
+		    .abstains = long_promise_is_forgotten(m, r),
 		    .promised = role->promised,
 		    .top = role->voter.seen,
 		    .highest_durable = role->replication.highest_durable,

@@ -238,6 +238,11 @@ void voter_prolong(struct voter *voter, struct span by)
 	voter->until = instant_shift(voter->until, by.ns);
 }
 
+void voter_bind(struct voter *voter, struct instant until)
+{
+	voter->until = instant_later(voter->until, until);
+}
+
 void voter_restore(struct voter *voter, const struct voter *kept)
 {
 	voter->holder = kept->holder;

@@ -31,9 +31,11 @@ struct bid {
 	enum claim_state claim; /* never CLAIM_NONE: see voter_free */
 	uint64_t epoch;
 	struct stamp by;
-	struct span promise; /* timing_promise of the timing that the page `by` declared */
-	bool fences;         /* the next owner has to switch the claimant off first */
-	bool is_expired;     /* the claimant's lease has expired irrevocably; see retract.c */
+	struct span promise;       /* for the lease and release that the page `by` declared */
+	struct span usual_promise; /* for that lease, and the release of the page's other roles */
+	struct instant valid_at;   /* a holding claim had a lease at this time or later */
+	bool fences;               /* the next owner has to switch the claimant off first */
+	bool is_expired;           /* the claimant's lease has expired irrevocably; see retract.c */
 	struct record record;
 };
 
@@ -95,5 +97,7 @@ void voter_inherit(struct voter *voter, uint64_t self, struct stamp by);
 void voter_expect_off(struct voter *voter, uint64_t claimant);
 /* The clock has gained `by`, so the promise ends that much later. */
 void voter_prolong(struct voter *voter, struct span by);
+/* Makes the promise last until `until` at least. */
+void voter_bind(struct voter *voter, struct instant until);
 /* Takes over the vote of the previous process on this boot. */
 void voter_restore(struct voter *voter, const struct voter *kept);

@@ -7,7 +7,9 @@
 
 #include <assert.h>
 
+#include "proto/lease/long_promise.h"
 #include "proto/lease/record.h"
+#include "proto/lease/release.h"
 #include "proto/lease/retract.h"
 #include "proto/lease/sharing.h"
 #include "proto/lease/timing.h"
@@ -22,7 +24,6 @@ static struct voter_terms terms_of(const struct member *m, uint8_t r)
 	    .abstaining = m->abstaining,
 	    .relearning = m->relearning,
 	    .reserved_epoch = m->reserved_on_disk,
-	    .longest_promise = m->longest_on_disk,
 	    .record = m->roles[r].stored,
 	};
 }
@@ -80,7 +81,7 @@ static void consider(struct step *step, uint8_t r, const struct bid *bid,
 		voter_raise_seen(&role->voter, bid->epoch);
 		return;
 	}
-	if (is_closed) {
+	if (is_closed || long_promise_forbids(step->m, r, bid, what)) {
 		voter_raise_seen(&role->voter, bid->epoch);
 		return;
 	}
@@ -91,12 +92,13 @@ static void consider(struct step *step, uint8_t r, const struct bid *bid,
 		voter_raise_seen(&role->voter, bid->epoch);
 		return;
 	}
-	record_need_promise(step, bid->promise);
+	terms.longest_promise = long_promise_request(step, r, bid, what);
 	const struct voter before = role->voter;
 	enum vote vote = voter_consider(&role->voter, bid, &terms, step->now, &reason);
 	if (vote != VOTE_REFUSED) {
 		role->promised = *what;
 		retract_note_vote(role, &before, bid);
+		long_promise_voted(step, r, bid);
 	}
 	switch (vote) {
 	case VOTE_REFUSED:
@@ -134,6 +136,8 @@ static struct bid bid_of(const struct member *m, uint8_t r, uint8_t peer)
 	    .epoch = peer_role->report.claim_epoch,
 	    .by = peer_role->stamp,
 	    .promise = peer_role->promise,
+	    .usual_promise = peer_role->usual_promise,
+	    .valid_at = peer_role->made_after,
 	    .fences = peer_role->report.fences || role_fences(m, r),
 	    .is_expired = peer_role->report.expired,
 	    .record = peer_role->report.record,
@@ -183,12 +187,18 @@ void voting_self(struct step *step, uint8_t r)
 {
 	struct member *m = step->m;
 	const struct role *role = &m->roles[r];
+	const struct timing usual = declared_to_self(m);
+	const struct span release = release_whole(m, r);
+	const bool is_long =
+	    release.ns > m->timing.release.ns && long_promise_is_stored(m, r, release);
 	struct bid bid = {
 	    .claimant = m->self_id,
 	    .claim = role->claim.state,
 	    .epoch = role->claim.epoch,
 	    .by = {m->incarnation, m->seq + 1},
-	    .promise = timing_promise(declared_to_self(m)),
+	    .promise = timing_promise(is_long ? timing_with_release(usual, release) : usual),
+	    .usual_promise = timing_promise(usual),
+	    .valid_at = instant_before(step->now, role->claim.lease_end) ? step->now : INSTANT_PAST,
 	    .fences = role_fences(m, r),
 	    .record = role->stored,
 	};
@@ -242,7 +252,8 @@ uint16_t voting_update(struct step *step, uint8_t r)
 	retract_update(step, r);
 	if (voter->holder != 0 && !step_reached(step, voter->until))
 		return 0;
-	if (m->abstaining || m->relearning || voter->holder == m->self_id)
+	if (m->abstaining || m->relearning || voter->holder == m->self_id ||
+	    long_promise_is_forgotten(m, r))
 		return 0;
 	return waiting(m, r, step->now);
 }

@@ -8,6 +8,7 @@
 
 #include "proto/fence/fence.h"
 #include "proto/lease/claim.h"
+#include "proto/lease/long_promise.h"
 #include "proto/lease/sharing.h"
 #include "proto/policy/fitness.h"
 #include "proto/policy/flapping.h"
@@ -225,7 +226,7 @@ static enum obstacle votes_of_others(struct step *step, uint8_t r)
 		if (p == m->setup->self || !peer_counts(m, p, step->now))
 			continue;
 		reachable++;
-		if (peer->abstaining || peer->relearning ||
+		if (peer->abstaining || peer->roles[r].report.abstains || peer->relearning ||
 		    rejoin_is_deferred(m, r, p, step->now) || may_be_unheard(m, r, p, step->now))
 			continue;
 		if (!peer->roles[r].known || is_free_soon(step, peer->roles[r].vote_free_at))
@@ -241,7 +242,7 @@ static enum obstacle own_vote(struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
 	const struct voter *voter = &m->roles[r].voter;
-	if (m->abstaining)
+	if (m->abstaining || long_promise_is_forgotten(m, r))
 		return OBSTACLE_ABSTAINING;
 	if (m->relearning)
 		return OBSTACLE_RELEARNING;

@@ -266,8 +266,8 @@ void pace_update(struct step *step)
 void pace_lease_lost(struct step *step, uint8_t r)
 {
 	struct role *role = &step->m->roles[r];
-	const struct timing timing = step->m->timing;
-	struct span promise = timing_promise(role->claim.is_gated ? timing_gated(timing) : timing);
+	const struct span release = span_ms(role->claim.is_gated ? GATED_RELEASE_MS : 0);
+	struct span promise = timing_promise(timing_with_release(step->m->timing, release));
 	struct span reign = instant_since(step->now, role->claim.since);
 	if (role->claim.state != CLAIM_HOLDING)
 		return;

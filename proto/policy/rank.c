@@ -63,7 +63,7 @@ static struct standing reported_standing(const struct member *m, uint8_t r, uint
 	/* A node needs its own vote to own a role, so a role handed to a node that may not vote
 	 * would stay down. */
 	const struct peer *peer = &m->peers[member];
-	bool is_mute = peer->abstaining || peer->relearning;
+	bool is_mute = peer->abstaining || heard->report.abstains || peer->relearning;
 	standing.unfit =
 	    heard->report.unfit == UNFIT_NOT && is_mute ? UNFIT_MUTE : heard->report.unfit;
 	/* A node that counts with other voters gets no vote from this member's voters: a role

@@ -9,6 +9,7 @@
 
 #include "proto/lease/claim.h"
 #include "proto/lease/epochs.h"
+#include "proto/lease/long_promise.h"
 #include "proto/policy/flapping.h"
 #include "proto/policy/pace.h"
 #include "proto/policy/rank.h"
@@ -35,6 +36,7 @@ static uint8_t size_of(uint16_t set)
 static bool must_write_to_vote(const struct member *m)
 {
 	bool must = m->longest_on_disk.ns < m->longest_promise.ns ||
+	            m->persisted < m->long_promises.write_seq ||
 	            epochs_to_reserve(m) >= m->reserved_on_disk;
 	for (uint8_t r = 0; r < m->role_count; r++)
 		must |= m->roles[r].voter.seen >= m->reserved_on_disk;
@@ -215,8 +217,9 @@ enum readiness readiness_to_acquire(const struct member *m, uint8_t r, uint8_t n
 	const struct peer *peer = &m->peers[node];
 	if (is_unheard(m, node, down, now))
 		return READINESS_UNHEARD;
-	if (node == m->setup->self ? m->abstaining || m->relearning
-	                           : peer->abstaining || peer->relearning)
+	if (node == m->setup->self
+	        ? m->abstaining || m->relearning || long_promise_is_forgotten(m, r)
+	        : peer->abstaining || peer->relearning || peer->roles[r].report.abstains)
 		return READINESS_MUTE;
 	const enum readiness said = reported_readiness(m, r, node, now);
 	const enum readiness votes = judge_election(m, r, node, down);

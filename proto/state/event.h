@@ -44,6 +44,7 @@ enum event_kind {
 	EVENT_WRITES,  /* the state file or passive witness cannot be written, or the guard died */
 	EVENT_PENALTY, /* the sum of the weights of the role's probes that fail on this host */
 	EVENT_COPY,    /* the status from the driver of the role's data; see member_copy_order */
+	EVENT_RELEASE, /* how long this host needs to stop the role after its lease has expired */
 };
 
 enum { PENALTY_WHY_BYTES = 128 };
@@ -106,6 +107,10 @@ struct event {
 			uint8_t role;
 			const struct copy_status *status; /* borrowed for the step */
 		} copy;
+		struct {
+			uint8_t role;
+			struct span needed; /* 0: the cluster's release is enough */
+		} release;
 		bool is_stray;
 		bool has_watchdog;
 		uint64_t gates;     /* a bit for each index in setup.roles */

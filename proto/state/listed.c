@@ -36,9 +36,10 @@ bool listed_is_true(const struct member *m, uint8_t role, const struct role_repo
 	if (role >= m->setup->role_count)
 		return false;
 	const struct identities *listed = &m->setup->roles[role].identities;
-	return report->claim == CLAIM_NONE || (report->gated == m->setup->roles[role].is_gated &&
-	                                       identities_cover(listed, &report->identities) &&
-	                                       identities_cover(&report->identities, listed));
+	return report->claim == CLAIM_NONE ||
+	       (release_is_gated(report->release) == m->setup->roles[role].is_gated &&
+	        identities_cover(listed, &report->identities) &&
+	        identities_cover(&report->identities, listed));
 }
 
 static bool is_known(const struct member *m, const struct heartbeat *page,
@@ -68,7 +69,8 @@ bool listed_in_full(const struct member *m, const struct heartbeat *page,
 	full->number = 0;
 	full->role = role->id;
 	full->definition = said->is_candidate ? role->definition : 0;
-	full->gated = said->claim != CLAIM_NONE && role->is_gated;
+	if (said->claim != CLAIM_NONE && role->is_gated)
+		full->release = span_ms(GATED_RELEASE_MS);
 	full->identities = (struct identities){0};
 	if (said->is_candidate && said->claim != CLAIM_NONE)
 		full->identities = role->identities;

@@ -157,7 +157,7 @@ struct claim {
 	uint64_t first_seq;          /* this incarnation's first page with the claim */
 	struct instant lease_end;    /* the end of the lease; only lease.c writes it */
 	struct instant confirmed_at; /* a majority answered a page sent at this time or later */
-	struct span release_limit;   /* shortest `release` declared by the pages that count */
+	struct span release_limit;   /* the time for a release after lease_end; see release.c */
 	uint64_t proven_epoch;       /* the epoch whose lease needs proofs that resources work */
 	struct instant proven_until; /* the end of the last proof, which limits the lease */
 	bool is_held;                /* the lease rests on no majority; see hold.c */
@@ -177,9 +177,11 @@ struct claim {
 	uint8_t grow_refused;   /* failed attempts in a row to cover the added resources */
 	uint64_t grow_seq;      /* first page that said `grown`; 0: the pages say `covers` */
 	struct instant grow_at; /* when the attempt to grow ends, or the next begins */
-	/* The claim's use of the packet gate; see release.c. */
-	bool is_gated;      /* the lease needs votes that were given for pages that said `gated` */
-	uint64_t gated_seq; /* this incarnation's last page that said `gated`; 0: none */
+	/* What the claim's pages have declared as role_report.release; see release.c. */
+	struct span declared;         /* the least of the pages after `raised_after` */
+	struct span declared_earlier; /* the least of all pages */
+	uint64_t raised_after;        /* the last page before a longer release was declared */
+	bool is_gated;                /* the lease needs votes for a gated release */
 	struct claim_policy policy;
 };
 
@@ -222,6 +224,7 @@ struct role {
 	/* Only for roles of setup that list this member among their nodes: */
 	struct claim claim;
 	enum role_phase phase;
+	struct span release; /* the release that the role needs on this host; see EVENT_RELEASE */
 	bool resources_fit;
 	/* The node is unfit only because of UNFIT_FOLLOW, UNFIT_YIELDS or UNFIT_CHECKING,
 	 * respectively. */
@@ -355,8 +358,9 @@ struct member {
 	uint64_t persisted;
 	uint64_t reserved_epoch, reserved_on_disk, reserved_write_seq;
 	struct span longest_promise, longest_on_disk;
-	struct span longest_needed;     /* the longest promise requested since needed_since */
-	struct instant needed_since;    /* when longest_needed was last reset */
+	struct span longest_needed;  /* the longest promise requested since needed_since */
+	struct instant needed_since; /* when longest_needed was last reset */
+	struct long_promises long_promises;
 	struct span corrected;          /* sum of recent clock corrections; see retract.c */
 	struct instant corrected_until; /* when the corrections stop affecting any promise */
 	uint64_t incarnation_write_seq, longest_write_seq;

@@ -28,6 +28,7 @@ struct peer_role_report {
 	/* since when the peer's vote has named the same holder and page */
 	struct instant same_since;
 	struct span promise;         /* how long a grant to the peer's claim binds a voter */
+	struct span usual_promise;   /* the same without a release of the claim's own */
 	struct instant vote_free_at; /* an estimate of when this member can get the peer's vote */
 	struct instant failed_at;    /* when the peer's failure count last grew, or INSTANT_PAST */
 	struct instant penalty_fell_at; /* when the peer's penalty last fell, or was first heard */

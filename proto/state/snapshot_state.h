@@ -30,10 +30,29 @@ struct durable_role {
 	struct stored_vote vote;
 };
 
+/* A bound on the promises for roles with a release of their own; see long_promise.c. */
+struct long_promise {
+	struct span span;
+	uint64_t roles; /* a bit for each index in setup.roles */
+};
+
+/* That bound on its way to the disk, and what follows from it after a reboot. */
+struct long_promises {
+	struct long_promise newest, on_disk; /* in the newest snapshot, and known to be written */
+	uint64_t write_seq;
+	struct long_promise needed; /* what was requested since needed_since */
+	struct instant needed_since;
+	uint64_t forgotten;             /* the roles for which no seeker gets the vote */
+	struct instant forgotten_until; /* when the last forgotten promise has ended */
+};
+
 struct durable {
 	uint32_t incarnation;
-	uint64_t reserved_epoch;     /* every epoch up to here may have been used */
-	struct span longest_promise; /* the longest promise that this member may ever have given */
+	uint64_t reserved_epoch; /* every epoch up to here may have been used */
+	/* the longest promise that this member may ever have given, apart from `long_promise` */
+	struct span longest_promise;
+	struct long_promise long_promise;
+	uint64_t roles_id; /* roles_digest of the list that long_promise.roles refers to */
 	bool paused;
 	uint32_t pause_counter;
 	uint32_t state_id; /* STATE_ID_UNKNOWN marks this state as lost; see recovery.c */
@@ -60,6 +79,9 @@ struct kept_role {
 	struct stamp by;
 	struct instant until, renewed_at;
 	bool endless;
+	/* Not 0 if a long promise may be forgotten. It lies in what was padding, because an upgrade
+	 * keeps the roles only if the layout stays. */
+	uint8_t abstains;
 	uint64_t top;
 	/* The local copy's highest durable position, kept because a new file may point to older
 	 * data. */

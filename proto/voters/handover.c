@@ -21,6 +21,7 @@
  */
 #include "proto/voters/handover.h"
 
+#include "proto/lease/long_promise.h"
 #include "proto/lease/voter.h"
 #include "proto/state/peers.h"
 #include "proto/state/voter_set.h"
@@ -117,9 +118,7 @@ static void inform(struct step *step)
 	struct membership *membership = &m->membership;
 	for (uint8_t r = 0; r < m->role_count; r++)
 		voter_raise_top(&m->roles[r].voter, m->roles[r].voter.seen);
-	const struct span wait = membership->longest.ns > m->longest_promise.ns
-	                             ? membership->longest
-	                             : m->longest_promise;
+	const struct span wait = span_longer(membership->longest, long_promise_longest(m));
 	membership->is_informed = true;
 	membership->settles_at = instant_plus(step->now, wait);
 }

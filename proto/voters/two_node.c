@@ -30,6 +30,7 @@
  */
 #include "proto/voters/two_node.h"
 
+#include "proto/lease/long_promise.h"
 #include "proto/replica/copy.h"
 #include "proto/state/disarm.h"
 #include "proto/state/peers.h"
@@ -47,7 +48,8 @@ void two_node_begin(struct member *m, const struct kept *kept)
 	const bool was_current = kept != NULL && kept->is_current;
 	m->pair.contact_until = was_current ? kept->contact_until : m->now;
 	m->pair.is_current = was_current && m->setup->is_pair;
-	m->pair.own_until = was_current ? instant_plus(m->now, m->longest_promise) : INSTANT_PAST;
+	m->pair.own_until =
+	    was_current ? instant_plus(m->now, long_promise_longest(m)) : INSTANT_PAST;
 	m->pair.spared_since = m->now;
 	m->pair.stuck_at = INSTANT_NEVER;
 }
@@ -147,7 +149,7 @@ static struct span patience_of(const struct member *m)
 {
 	const struct peer *peer = &m->peers[partner_of(m)];
 	if (peer->heard_at.ns == INSTANT_PAST.ns)
-		return m->longest_promise;
+		return long_promise_longest(m);
 	return peer->timing.lease.ns > m->timing.lease.ns ? peer->timing.lease : m->timing.lease;
 }
 

@@ -230,10 +230,10 @@ static enum code check_claim(const struct role_report *report, uint8_t index, st
 		                 "invalid heartbeat: role entry %u reports an expired lease, but "
 		                 "the sender is not releasing the role",
 		                 index);
-	if (report->gated && report->claim == CLAIM_NONE)
+	if (report->release.ns != 0 && report->claim == CLAIM_NONE)
 		return error_set(error, CODE_INVALID,
-		                 "invalid heartbeat: role entry %u reports a packet gate, but the "
-		                 "sender does not claim the role",
+		                 "invalid heartbeat: role entry %u has a release of its own, but "
+		                 "the sender does not claim the role",
 		                 index);
 	if (report->in_maintenance && report->claim != CLAIM_HOLDING)
 		return error_set(error, CODE_INVALID,

@@ -209,8 +209,8 @@ struct echo {
 struct role_report {
 	uint64_t role;
 	/* For a brief report, the position of the role, from 1, in the list that heartbeat.roles_id
-	 * names; role, definition, identities and `gated` then come from that list. 0 for a full
-	 * report. */
+	 * names; role, definition, identities and a gated release then come from that list. 0 for a
+	 * full report. */
 	uint8_t number;
 
 	/* The next fields describe the sender's claim. */
@@ -231,8 +231,9 @@ struct role_report {
 	/* the sender is releasing, and did not prove in time that its resources are down */
 	bool may_run;
 	bool expired; /* the sender is releasing, and counts no further vote; see retract.c */
-	bool gated;   /* the claim needs no time for a release; see release.c */
 	bool placed;  /* an operator chose the node, and no failback undoes that */
+	/* the claim's own release, as timing_with_release takes it; see lease/release.c */
+	struct span release;
 	bool in_maintenance; /* the sender holds the role, and it or a resource is in maintenance */
 	/* the time left of the whole role's maintenance, rounded up, or 0 */
 	uint32_t maintenance_s;
@@ -245,6 +246,7 @@ struct role_report {
 	uint64_t granted; /* the epoch of the grant to `holder` */
 	struct stamp by;  /* the holder's page that last granted or renewed the vote */
 	bool endless;     /* the promise does not expire */
+	bool abstains;    /* no seeker gets the vote for now; see long_promise.c */
 	uint64_t top;     /* highest epoch ever granted or seen claimed */
 
 	struct record record; /* the role's record, as stored on the sender's disk */

@@ -137,7 +137,7 @@ static bool has_copies(const struct role_report *report)
 static unsigned candidate_bits(const struct role_report *report)
 {
 	return (report->placed ? MORE_PLACED : 0u) | (report->expired ? MORE_EXPIRED : 0u) |
-	       (report->gated ? MORE_GATED : 0u) |
+	       (release_is_gated(report->release) ? MORE_GATED : 0u) |
 	       (report->in_maintenance ? MORE_MAINTENANCE : 0u) |
 	       (unsigned)report->readiness * MORE_READINESS |
 	       (report->penalty != 0 ? MORE_PENALTY : 0u);
@@ -187,7 +187,7 @@ static bool get_role(struct reader *reader, struct role_report *report)
 	uint64_t more = part.left > 0 ? reader_take(&part, 1) : 0;
 	report->placed = (more & MORE_PLACED) != 0;
 	report->expired = (more & MORE_EXPIRED) != 0;
-	report->gated = (more & MORE_GATED) != 0;
+	report->release = span_ms((more & MORE_GATED) != 0 ? GATED_RELEASE_MS : 0);
 	report->in_maintenance = (more & MORE_MAINTENANCE) != 0;
 	report->readiness = (enum readiness)(more / MORE_READINESS & 3);
 	if (report->in_maintenance)

@@ -54,3 +54,10 @@ void wire_put_brief_role(struct writer *writer, const struct heartbeat *page,
 /* These write and read the section of brief reports, which must follow the section of roles. */
 void wire_put_brief(struct writer *writer, const struct heartbeat *heartbeat);
 enum code wire_get_brief(struct reader *reader, struct heartbeat *heartbeat, struct error *error);
+
+/* These write and read the section of releases, which must follow all sections of roles. */
+bool wire_has_releases(const struct heartbeat *page);
+void wire_put_releases(struct writer *writer, const struct heartbeat *page);
+enum code wire_get_releases(struct reader *reader, struct heartbeat *page, struct error *error);
+/* Returns the release for the section of the timing. */
+struct span wire_longest_release(const struct heartbeat *page);

@@ -32,7 +32,7 @@ static void put_timing(struct writer *writer, const struct heartbeat *heartbeat)
 {
 	put_span(writer, heartbeat->timing.heartbeat);
 	put_span(writer, heartbeat->timing.lease);
-	put_span(writer, heartbeat->timing.release);
+	put_span(writer, wire_longest_release(heartbeat));
 	put_span(writer, heartbeat->longest_promise);
 }
 
@@ -429,11 +429,11 @@ enum {
 	REQUESTS_BYTES = WIRE_SECTION_BYTES + 2 + REQUESTS_MAX * WIRE_REQUEST_BYTES +
 	                 ANSWERS_MAX * WIRE_ANSWER_BYTES,
 	PATHS_BYTES = (MEMBERS_MAX - 1) * PATHS_MAX * WIRE_PATH_BYTES,
-	LARGEST_BYTES = WIRE_ROLE_BYTES + WIRE_IDENTITIES_BYTES,
+	LARGEST_BYTES = WIRE_ROLE_BYTES + WIRE_IDENTITIES_BYTES + WIRE_RELEASE_BYTES,
 	/* The room for roles on a later page that names the role list and has no paths; see
 	 * page.c. */
 	ROOM_BYTES = WIRE_BODY_BYTES - FIXED_BYTES + PATHS_BYTES + WIRE_DISARM_COUNTER_BYTES -
-	             2 * WIRE_SECTION_BYTES - 8,
+	             WIRE_SECTION_BYTES - WIRE_LIST_BYTES - WIRE_RELEASES_HEAD_BYTES,
 	/* Two roles with PAIR_IDENTITIES identities together fit into ROOM_BYTES. A page has only
 	 * one role if that role and the next have more, and a role is in at most two such pairs.
 	 * The same goes for a role with replicated data, which may not fit beside any other. */
@@ -450,7 +450,8 @@ static_assert(FIXED_BYTES + REQUESTS_BYTES + WIRE_SECTION_BYTES + WIRE_DISARM_BY
 static_assert(1 + SINGLE_PAGES + (ROLES_MAX - SINGLE_PAGES + 1) / 2 <= PAGES_MAX,
               "PAGES_MAX pages hold the reports of all roles");
 /* A report with identities names no successor, and is 4 bytes shorter. */
-static_assert(LARGEST_BYTES - 4 + EMPTY_SET_BYTES <= ROOM_BYTES, "a page holds the largest report");
+static_assert(LARGEST_BYTES - 4 + EMPTY_SET_BYTES <= ROOM_BYTES + WIRE_LIST_BYTES,
+              "a page holds the largest report");
 static_assert(LARGEST_BYTES - (IDENTITIES_MAX - 2 * REPLICATED_RESOURCES_MAX) * 4 +
                       WIRE_COPIES_BYTES <=
                   ROOM_BYTES,
@@ -554,6 +555,7 @@ static const struct section {
     {8, STATEMENT, false, "identities", has_identities, wire_put_identities, wire_get_identities},
     {10, STATEMENT, false, "disarm", has_disarm, wire_put_disarm, wire_get_disarm},
     {13, STATEMENT, false, "brief", has_list, wire_put_brief, wire_get_brief},
+    {16, STATEMENT, false, "releases", wire_has_releases, wire_put_releases, wire_get_releases},
     {15, STATEMENT, false, "generation", has_generation, put_generation, get_generation},
     {11, REPORTS, false, "host", has_host, wire_put_host, wire_get_host},
     {20, REPORTS, false, "faults", has_faults, wire_put_faults, wire_get_faults},

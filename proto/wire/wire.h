@@ -17,7 +17,7 @@
 #include "proto/wire/heartbeat.h"
 
 enum {
-	WIRE_MINOR = 0, /* the minor version, which may differ: unknown sections are skipped */
+	WIRE_MINOR = 1, /* the minor version, which may differ: unknown sections are skipped */
 	WIRE_MESSAGE_HEAD_BYTES = 18, /* see statement.h */
 	WIRE_BODY_BYTES = MESSAGE_BYTES - WIRE_MESSAGE_HEAD_BYTES - 1 - AUTH_SIGNATURE_BYTES,
 	/* This many low bits of a 48-bit sequence number travel among the counters. */
@@ -43,6 +43,9 @@ enum {
 	WIRE_ROLE_BYTES = 86, /* replicated data adds WIRE_COPIES_BYTES */
 	WIRE_COPIES_BYTES = IN_SYNC_SET_BYTES + COPY_REPORT_BYTES,
 	WIRE_IDENTITIES_BYTES = 9 + IDENTITIES_MAX * 4,
+	WIRE_LIST_BYTES = WIRE_SECTION_BYTES + 8, /* the section of brief reports without any */
+	WIRE_RELEASES_HEAD_BYTES = WIRE_SECTION_BYTES + 4,
+	WIRE_RELEASE_BYTES = 5,
 };
 
 /* Returns the length of the statement that a body begins with, or 0 if the body is truncated. */
@@ -66,6 +69,9 @@ size_t wire_role_bytes(const struct role_report *report);
 /* Returns the size of a brief report on a page that has its echoes, or 0 if the report cannot be
  * brief. */
 size_t wire_brief_bytes(const struct heartbeat *page, const struct role_report *report);
+/* Returns what a report adds to the section of releases, which those two sizes leave out. The
+ * first report that adds anything adds WIRE_RELEASES_HEAD_BYTES as well. */
+size_t wire_release_bytes(const struct role_report *report);
 
 /* Reads a body. Every count is bounded before use, unknown sections are skipped, a second section
  * of a known kind, a truncated one or a value out of range is CODE_INVALID (with text), and

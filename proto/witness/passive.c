@@ -37,6 +37,7 @@
 #include "proto/lease/lease.h"
 #include "proto/lease/peer_limits.h"
 #include "proto/lease/record.h"
+#include "proto/lease/release.h"
 #include "proto/lease/role_table.h"
 #include "proto/lease/sharing.h"
 #include "proto/lease/voter.h"
@@ -734,7 +735,7 @@ static struct witness_vote own_vote(const struct member *m, uint8_t r,
 	    .granted = role->claim.epoch,
 	    .by = {m->incarnation, m->seq},
 	    .lease = page->lease,
-	    .release = page->release,
+	    .release = longer(page->release, release_of_page(&role->claim, page)),
 	    .endless = m->setup->roles[r].fences,
 	    .top = role->claim.epoch,
 	    .record = role->stored,

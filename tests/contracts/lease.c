@@ -31,15 +31,13 @@ logic struct sent *granted_by(struct member *m, integer r, integer peer) =
 requires \valid_read(m) && \valid_read(m->setup) && \valid(support);
 requires r < ROLES_MAX && peer < MEMBERS_MAX && m->voters.count <= MEMBERS_MAX;
 requires support->until.count < MEMBERS_MAX && sorted(support->until);
-requires support->ungated.count < MEMBERS_MAX && sorted(support->ungated);
 requires support->asked.count < MEMBERS_MAX && sorted(support->asked);
 requires \let page = granted_by(m, r, peer); is_instant(page->at.ns) && is_setting(page->lease.ns);
 assigns *support;
 ensures from_the_send: any(support->until) == any(\old(support->until)) ||
 	\let page = granted_by(m, r, peer);
 	inserted(\old(support->until), support->until, page->at.ns + page->lease.ns) &&
-	sorted(support->until) &&
-	support->release.ns == \min(\old(support->release.ns), page->release.ns);
+	sorted(support->until) && support->of[peer].until.ns == page->at.ns + page->lease.ns;
 ensures this_claim: support->until.count != \old(support->until.count) ==>
 	\let report = &m->peers[peer].roles[r].report;
 	m->peers[peer].roles[r].known && !m->peers[peer].relearning &&
@@ -59,14 +57,14 @@ static void add_vote(const struct member *m, uint8_t r, uint8_t peer, uint64_t f
 predicate counted(struct support old, struct support new, integer now, integer promised,
                   struct timing t) =
 	inserted(old.until, new.until, \min(now + t.lease.ns, promised - t.release.ns)) &&
-	sorted(new.until) && new.release.ns == \min(old.release.ns, t.release.ns);
+	sorted(new.until);
 */
 
 /*@
 requires \valid_read(step) && \valid_read(step->m) && \valid_read(what) && \valid(support);
 requires r < ROLES_MAX && step->m->voters.count <= MEMBERS_MAX;
+requires \valid_read(step->m->setup) && step->m->setup->self < MEMBERS_MAX;
 requires support->until.count < MEMBERS_MAX && sorted(support->until);
-requires support->ungated.count < MEMBERS_MAX && sorted(support->ungated);
 requires support->asked.count < MEMBERS_MAX && sorted(support->asked);
 requires is_instant(step->now.ns) && is_instant(step->m->roles[r].voter.until.ns);
 requires is_setting(step->m->timing.lease.ns) && is_setting(step->m->timing.release.ns);

@@ -44,7 +44,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 		assert(error.text[0] != '\0');
 		return 0;
 	}
-	if (file[9] != STATE_FILE_VERSION) /* an older version is converted */
+	if (file[9] == STATE_FILE_OLDEST_VERSION) /* this version is converted */
 		return 0;
 	assert(state_file_encode(&owner, &durable, again) == length);
 	assert(memcmp(file, again, length) == 0);

@@ -202,7 +202,9 @@ static void lie_of_a_claim(struct game *g, struct heartbeat *page)
 	report->placed = (bits & 128) != 0;
 	report->penalty = report->failures % 4 == 3 ? (uint16_t)(report->failures * 257) : 0;
 	report->expired = (bits & 64) != 0 && report->claim == CLAIM_RELEASING;
-	report->gated = report->failures % 2 != 0 && report->claim != CLAIM_NONE;
+	if (report->failures % 2 != 0 && report->claim != CLAIM_NONE)
+		report->release = span_ms(report->failures % 4 == 1 ? GATED_RELEASE_MS : 9000);
+	report->abstains = report->failures % 5 == 4;
 }
 
 static void lie_of_a_vote(struct game *g, struct heartbeat *page)

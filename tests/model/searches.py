@@ -13,7 +13,7 @@ class Variant(NamedTuple):
     model: str = "lease.pml"
 
 
-SUCCESSOR, CHAIN = "successor.pml", "generations.pml"
+RELEASE, SUCCESSOR, CHAIN = "release.pml", "successor.pml", "generations.pml"
 THREE, FOUR = "MEMBERS=3 CHANGES=2", "MEMBERS=4 CHANGES=2"
 
 VARIANTS = [
@@ -26,6 +26,8 @@ VARIANTS = [
     Variant("retract", "LEASE=2 RETRACT ORDERED FAULTS=0", "renewals that are taken back"),
     Variant("gate", "LEASE=1 GATE ORDERED", "a packet gate that comes and goes, any faults"),
     Variant("small", "LEASE=1 ORDERED", "the smallest in which most rules are missed"),
+    Variant("release", "LONG=2 REBOOTS=2", "a role with a release of its own", RELEASE),
+    Variant("outlasts", "LONG=3 REBOOTS=1 OUTLASTS", "its lease outlasts a reboot", RELEASE),
     Variant("ballots", "MEMBERS=3 BALLOTS=3", "one successor for a generation", SUCCESSOR),
     Variant("even", "MEMBERS=4 BALLOTS=3", "the same among four voters", SUCCESSOR),
     Variant("changes", FOUR, "owners while voters change", CHAIN),
@@ -87,6 +89,10 @@ REMOVALS = [
     Removal("GATED_VOTES_COUNT", "gate", "a vote for a gated claim counts only behind a gate"),
     Removal("GATED_LEASE_STAYS", "gate", "a lease that loses its gate ends a release earlier"),
     Removal("FORGET_GATE", "gate", "a restart does not forget that the lease rests on the gate"),
+    Removal("RELEASE_AS_WISHED", "release", "an owner takes the release that a majority promised"),
+    Removal("LONG_SHORTENED", "release", "a page that asks for less shortens no promise"),
+    Removal("SEEKER_AFTER_REBOOT", "release", "no seeker gets a vote that may be promised long"),
+    Removal("FORGOTTEN_UNBOUND", "outlasts", "an owner inherits the promise that was forgotten"),
     Removal("NO_FIRST_PHASE", "ballots", "a proposer first asks a majority what it accepted"),
     Removal("NO_ADOPTION", "ballots", "it proposes the change of the highest accepted ballot"),
     Removal("LATE_ACCEPT", "ballots", "no ballot below the promised one is accepted"),

@@ -1,9 +1,25 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Mutants of the short promise for a role that the packet gate silences."""
+"""Mutants of a role's own release: the short one behind the packet gate, and the long one."""
 
 from mutant import Mutant
 
 GATES = [
+    Mutant(
+        "release-as-wished",
+        "proto/lease/lease.c",
+        "span_shorter(promised, release_whole(m, r))",
+        "release_whole(m, r)",
+        "an owner takes only the release that a majority promised",
+        killers=("proto/release",),
+    ),
+    Mutant(
+        "long-promise-forgotten",
+        "proto/lease/long_promise.c",
+        "own->forgotten = forgotten;",
+        "own->forgotten = 0;",
+        "a rebooted voter waits for a role's own release",
+        killers=("proto/release",),
+    ),
     Mutant(
         "gated-without-a-gate",
         "proto/lease/release.c",
@@ -15,8 +31,8 @@ GATES = [
     Mutant(
         "gated-votes-always-count",
         "proto/lease/lease.c",
-        " || (is_gated && !gated_is_silenced(m, r))",
-        "",
+        "release_is_gated(release) && !gated_is_silenced(m, r)",
+        "release.ns < 0",
         "a vote for a gated claim counts only behind a gate",
         killers=("proto/gated",),
     ),
@@ -39,7 +55,7 @@ GATES = [
     Mutant(
         "gated-with-what-was-dropped",
         "proto/lease/release.c",
-        "identities_cover(&file->identities, &claim->covers)",
+        "identities_cover(&file->identities, &m->roles[r].claim.covers)",
         "1",
         "what an earlier file had is not behind the gate",
         killers=("proto/gated",),
@@ -47,7 +63,7 @@ GATES = [
     Mutant(
         "brief-is-always-gated",
         "proto/state/listed.c",
-        "report->gated == m->setup->roles[role].is_gated &&",
+        "release_is_gated(report->release) == m->setup->roles[role].is_gated &&",
         "",
         "an owner without a gate sends no brief report, which would say that it has one",
         killers=("sim/gates",),

@@ -366,8 +366,8 @@ GENERATIONS = [
     Mutant(
         "renews-before-open",
         "proto/lease/voting.c",
-        "if (is_closed) {",
-        "if (false) {",
+        "if (is_closed || ",
+        "if (",
         "no vote is given or renewed until it is open",
         killers=FORCE,
     ),

@@ -130,7 +130,7 @@ LAYERS = [
     Mutant(
         "reset-too-late",
         "daemon/enforce/watchdog_rules.c",
-        "instant_plus(lease_end, half(release))",
+        "instant_plus(lease_end, release)",
         "instant_plus(lease_end, span_times(release, 2))",
         "the watchdog resets the host before another node may start",
         killers=("daemon/watchdog_rules",),

@@ -113,7 +113,7 @@ PAIR = [
     Mutant(
         "pair-fences-slow-partner",
         "proto/voters/two_node.c",
-        "return m->longest_promise;",
+        "return long_promise_longest(m);",
         "return m->timing.lease;",
         "a new worker waits for a partner with a longer lease",
         killers=("proto/two_node",),

@@ -285,7 +285,7 @@ PASSIVE = [
         "\ttally_add(&support->asked, sent->at);",
         "\ttally_add(&support->asked, sent->at);\n"
         "if (m->setup->members[peer].is_passive) "
-        "tally_add(&support->until, instant_plus(sent->at, sent->lease));",
+        "instant_plus(sent->at, sent->lease);",
         "the witness has one vote, like any voter",
         killers=("sim:passive",),
     ),

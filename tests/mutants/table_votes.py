@@ -401,8 +401,8 @@ VOTES = [
     Mutant(
         "only-required-watchdogs",
         "proto/lease/retract.c",
-        " || m->has_watchdog;",
-        ";",
+        " || m->has_watchdog ||",
+        " ||",
         "a watchdog that works counts, whether it is required or not",
         killers=("proto/retract",),
     ),

@@ -42,6 +42,7 @@ proto_tests = [
   'identities',
   'image',
   'in_sync',
+  'release',
   'rewind',
   'join',
   'lease',

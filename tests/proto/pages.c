@@ -172,7 +172,10 @@ static struct role_report some_role(struct random *random)
 		report.successor = report.claim == CLAIM_NONE ? random_upto(random, 2) : 0;
 		report.expired = report.claim == CLAIM_RELEASING && random_upto(random, 1) == 0;
 		report.placed = random_upto(random, 1) == 0;
-		report.gated = report.claim != CLAIM_NONE && report.failures % 2 == 0;
+		if (report.claim != CLAIM_NONE && report.failures % 2 == 0)
+			report.release =
+			    span_ms(report.failures % 4 == 0 ? GATED_RELEASE_MS : TIMING_MAX_MS);
+		report.abstains = report.failures % 7 == 0;
 		report.in_maintenance = report.claim == CLAIM_HOLDING && report.failures % 3 == 0;
 		report.penalty = report.failures % 5 == 0 ? (uint16_t)report.definition : 0;
 		report.maintenance_s = report.in_maintenance ? report.failures : 0;
@@ -384,7 +387,8 @@ static bool role_equal(const struct role_report *a, const struct role_report *b)
 	       a->top == b->top && a->record.epoch == b->record.epoch &&
 	       a->record.counter == b->record.counter && a->record.wanted == b->record.wanted &&
 	       a->fences == b->fences && a->endless == b->endless && a->may_run == b->may_run &&
-	       a->placed == b->placed && a->expired == b->expired && a->gated == b->gated &&
+	       a->placed == b->placed && a->expired == b->expired &&
+	       a->release.ns == b->release.ns && a->abstains == b->abstains &&
 	       a->in_maintenance == b->in_maintenance && a->maintenance_s == b->maintenance_s &&
 	       a->readiness == b->readiness && a->penalty == b->penalty;
 }

@@ -201,7 +201,8 @@ START_TEST(only_a_gated_promise_in_force_is_kept_a_tenth_longer)
 	enum { IN_FORCE, OVER, UNGATED, STRANGER, CASES };
 	for (int c = 0; c < CASES; c++) {
 		struct solo *s = with_exact_clock();
-		solo_hear_claim(s, B, CLAIM_HOLDING, 1)->report.gated = c != UNGATED;
+		solo_hear_claim(s, B, CLAIM_HOLDING, 1)->report.release =
+		    span_ms(c != UNGATED ? GATED_RELEASE_MS : 0);
 		if (c == STRANGER)
 			s->role->voter.holder = 99;
 		solo_step_at(s, c == OVER ? 3000 : 2999);

@@ -451,13 +451,13 @@ START_TEST(what_a_member_said_before_it_was_off_is_void)
 		solo_hear(s, "B");
 		heard->stamp.incarnation = s->m.peers[B].heard.incarnation = row->incarnation;
 		heard->report.claim = row->claim;
-		heard->report.gated = true;
+		heard->report.release = span_ms(GATED_RELEASE_MS);
 		solo_wait(s, row->ago_ms);
 		learn(s);
 		ck_assert_msg(peer_is_fresh(&s->m, B, s->now) != row->is_void, "row %u", i);
 		ck_assert_msg((heard->report.claim == CLAIM_NONE) == row->is_void, "row %u", i);
 		ck_assert_msg((heard->report.phase == PHASE_DOWN) == row->is_void, "row %u", i);
-		ck_assert_msg(heard->report.gated != row->is_void, "row %u", i);
+		ck_assert_msg(release_is_gated(heard->report.release) != row->is_void, "row %u", i);
 		ck_assert_msg(heard->was_off == row->was_owner, "row %u", i);
 		free(s);
 	}

@@ -20,6 +20,11 @@ static void tell_gate(struct cluster *c, bool stands)
 	cluster_step(c, ALPHA, (struct event){.kind = EVENT_GATES, .as.gates = stands});
 }
 
+static bool is_declared(const struct member *m, uint8_t role)
+{
+	return release_is_gated(release_declared(m, role, m->now));
+}
+
 static struct cluster *owned(bool is_gated, bool stands)
 {
 	struct cluster *c = cluster_new(false);
@@ -113,7 +118,7 @@ START_TEST(a_new_process_keeps_the_lease_until_it_finds_no_gate)
 	const struct instant end = member_lease_end(&c->members[ALPHA], 0);
 	restart(c);
 	ck_assert_int_eq(c->members[ALPHA].roles[0].claim.lease_end.ns, end.ns);
-	ck_assert(!gated_is_declared(&c->members[ALPHA], 0));
+	ck_assert(!is_declared(&c->members[ALPHA], 0));
 	tell_gate(c, false);
 	expect_whole_release_from_now_on(c);
 }
@@ -139,7 +144,7 @@ START_TEST(so_does_one_whose_role_has_other_resources_or_is_retired)
 		restart(c);
 		tell_gate(c, true);
 		ck_assert(has_whole_release(c));
-		ck_assert(!gated_is_declared(&c->members[ALPHA], 0));
+		ck_assert(!is_declared(&c->members[ALPHA], 0));
 		cluster_free(c);
 	}
 }
@@ -248,11 +253,12 @@ START_TEST(only_a_claim_is_declared_gated_and_its_page_is_noted)
 	struct solo *s = solo_among(3);
 	s->setup.roles[CLAIM_ROLE].is_gated = true;
 	gated_hear(&s->m, role_bit(CLAIM_ROLE));
-	ck_assert(!gated_is_declared(&s->m, CLAIM_ROLE));
+	ck_assert(!is_declared(&s->m, CLAIM_ROLE));
 	solo_claim(s, CLAIM_SEEKING, 0);
-	ck_assert(gated_is_declared(&s->m, CLAIM_ROLE));
-	gated_sent(&s->m, CLAIM_ROLE);
-	ck_assert_uint_eq(s->claim->gated_seq, s->m.seq);
+	ck_assert(is_declared(&s->m, CLAIM_ROLE));
+	release_sent(&s->m, CLAIM_ROLE, span_ms(GATED_RELEASE_MS));
+	const struct sent page = {.seq = s->m.seq, .release = span_ms(RELEASE_MS)};
+	ck_assert(release_is_gated(release_of_page(s->claim, &page)));
 	free(s);
 }
 END_TEST

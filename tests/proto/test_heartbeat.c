@@ -447,8 +447,8 @@ START_TEST(only_a_claim_can_be_gated)
 	struct heartbeat page = page_with_role();
 
 	page.roles[0].successor = 0;
-	page.roles[0].gated = true;
-	refused(&page, "role entry 0 reports a packet gate, but the sender does not claim");
+	page.roles[0].release = span_ms(GATED_RELEASE_MS);
+	refused(&page, "role entry 0 has a release of its own, but the sender does not claim");
 	page.roles[0].claim = CLAIM_SEEKING;
 	believed(&page);
 }

@@ -383,26 +383,26 @@ START_TEST(only_an_owner_counts_a_majority_of_the_next_generation)
 }
 END_TEST
 
-START_TEST(the_release_is_the_shortest_that_any_vote_was_given_for)
+START_TEST(the_release_is_what_a_majority_has_promised)
 {
 	static const struct {
 		int64_t of_peer, limit;
 	} rows[] = {
-	    {300, 300}, {900, 500}, /* the own vote: the disk does not know of 900 yet */
+	    {300, 300}, {900, 550}, /* all of the own promise: the disk does not know of 900 yet */
 	};
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		struct solo *s = owner_among(3);
 		s->m.timing.release = span_ms(900);
 		vote(s, B, 0, rows[i].of_peer);
 		ck_assert(lease_update(&s->step, CLAIM_ROLE));
-		ck_assert_int_eq(member_release_limit(&s->m, CLAIM_ROLE).ns,
-		                 span_ms(rows[i].limit).ns);
+		ck_assert_int_eq(member_release_limit(&s->m, CLAIM_ROLE).ns / 1000000,
+		                 rows[i].limit);
 		free(s);
 	}
 }
 END_TEST
 
-START_TEST(a_lease_needs_the_gate_until_votes_cover_it_and_its_whole_release)
+START_TEST(a_lease_needs_the_gate_until_votes_cover_it_and_a_release)
 {
 	static const struct {
 		int64_t sent, release;
@@ -410,7 +410,7 @@ START_TEST(a_lease_needs_the_gate_until_votes_cover_it_and_its_whole_release)
 	} rows[] = {
 	    {0, 500, true, false},
 	    {-1, 500, true, true},
-	    {0, 499, true, true},
+	    {0, 499, true, false},
 	    {-1, 500, false, false},
 	};
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
@@ -420,6 +420,8 @@ START_TEST(a_lease_needs_the_gate_until_votes_cover_it_and_its_whole_release)
 		vote(s, B, rows[i].sent, rows[i].release);
 		ck_assert(lease_update(&s->step, CLAIM_ROLE));
 		ck_assert_int_eq(s->claim->is_gated, rows[i].is_gated);
+		ck_assert_int_le(member_silent_after(&s->m, CLAIM_ROLE).ns,
+		                 span_ms(rows[i].release).ns);
 		free(s);
 	}
 }
@@ -499,8 +501,8 @@ int main(void)
 	    the_own_vote_counts_only_while_it_is_promised_to_this_claim,
 	    of_other_generations_only_a_known_neighbour_counts,
 	    only_an_owner_counts_a_majority_of_the_next_generation,
-	    the_release_is_the_shortest_that_any_vote_was_given_for,
-	    a_lease_needs_the_gate_until_votes_cover_it_and_its_whole_release,
+	    the_release_is_what_a_majority_has_promised,
+	    a_lease_needs_the_gate_until_votes_cover_it_and_a_release,
 	    one_of_two_nodes_relies_on_its_own_vote_when_the_partner_is_half_a_lease_late,
 	    a_lease_rests_on_a_page_once_a_majority_has_voted_for_that_page,
 	    a_proof_concerns_one_ownership_including_its_release,

@@ -99,7 +99,7 @@ START_TEST(gate_and_resources_of_a_brief_claim_come_from_the_list_alone)
 		ck_assert(listed_in_full(&s->m, &page, &said, &full));
 		ck_assert_uint_eq(full.number, 0);
 		ck_assert_uint_eq(full.role, ROLE_ID);
-		ck_assert_msg(full.gated == row->is_filled_in, "row %u", i);
+		ck_assert_msg(release_is_gated(full.release) == row->is_filled_in, "row %u", i);
 		ck_assert_msg(identities_have(&full.identities, RESOURCE_ID) == row->is_filled_in,
 		              "row %u", i);
 		ck_assert_msg(!identities_have(&full.identities, 7), "row %u", i);

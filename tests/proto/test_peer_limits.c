@@ -197,7 +197,7 @@ START_TEST(nothing_is_left_of_the_candidacy_of_an_unlisted_node)
 	const struct row {
 		struct role_report report;
 	} rows[] = {
-	    {{.claim = CLAIM_RELEASING, .claim_epoch = 5, .expired = true, .gated = true}},
+	    {{.claim = CLAIM_RELEASING, .claim_epoch = 5, .expired = true, .release = {1}}},
 	    {{.claim_epoch = 5, .successor = MEMBER_ID + B, .placed = true, .penalty = 3}},
 	};
 	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
@@ -212,7 +212,7 @@ START_TEST(nothing_is_left_of_the_candidacy_of_an_unlisted_node)
 		ck_assert_uint_eq(report.successor, 0);
 		ck_assert_uint_eq(report.penalty, 0);
 		ck_assert_msg(!report.is_candidate && !report.placed && !report.expired &&
-		                  !report.gated,
+		                  report.release.ns == 0,
 		              "row %u", i);
 		free(s);
 	}

@@ -122,9 +122,46 @@ START_TEST(a_gated_claim_arrives_as_such)
 
 	page.roles[0].claim = CLAIM_HOLDING;
 	page.roles[0].claim_epoch = 1;
-	page.roles[0].gated = true;
+	page.roles[0].release = span_ms(GATED_RELEASE_MS);
 	page = sent(&page);
-	ck_assert(page.roles[0].gated);
+	ck_assert(release_is_gated(page.roles[0].release));
+}
+END_TEST
+
+static struct heartbeat page_with_releases(void)
+{
+	struct heartbeat page = page_of_candidate();
+
+	for (uint8_t i = 1; i < ROLES; i++) {
+		page.roles[i].claim = CLAIM_HOLDING;
+		page.roles[i].claim_epoch = 1;
+	}
+	page.roles[0].abstains = true;
+	page.roles[1].release = span_ms(23000);
+	page.roles[3].release = span_ms(93000);
+	return page;
+}
+
+START_TEST(each_claim_arrives_with_its_own_release)
+{
+	const struct heartbeat page = page_with_releases(), received = sent(&page);
+
+	ck_assert(page_equal(&page, &received));
+}
+END_TEST
+
+/* A member of version 0.10 skips the section, as it does any that it does not know. */
+START_TEST(a_receiver_that_skips_the_releases_promises_the_longest_for_all)
+{
+	enum { RELEASES = 16, UNKNOWN = 100, BYTES = 4 + 3 * 5 };
+	const struct heartbeat page = page_with_releases();
+	struct body body = body_of(&page);
+	const uint8_t head[] = {RELEASES, 0, BYTES};
+	uint8_t *section = memmem(body.bytes, body.length, head, sizeof head);
+
+	ck_assert_ptr_nonnull(section);
+	*section = UNKNOWN;
+	ck_assert_int_eq(body_decoded(&body).timing.release.ns, span_ms(93000).ns);
 }
 END_TEST
 
@@ -241,6 +278,8 @@ int main(void)
 	    identities_of_a_role_without_a_candidate_are_skipped,
 	    what_belongs_to_a_claim_or_a_grant_is_not_sent_without_it,
 	    a_gated_claim_arrives_as_such,
+	    each_claim_arrives_with_its_own_release,
+	    a_receiver_that_skips_the_releases_promises_the_longest_for_all,
 	    a_grant_counts_back_from_the_newest_page_of_the_same_process,
 	    an_in_sync_set_and_a_copy_arrive_together_and_alone,
 	    a_member_that_is_no_candidate_sends_the_set_but_no_copy,

@@ -2,6 +2,7 @@
 /*
  * proto/wire/wire.c: what is said arrives as it was said, also by a neighbouring version.
  */
+#include "proto/wire/sections.h"
 #include "proto/wire/wire.h"
 
 #include <check.h>
@@ -91,7 +92,10 @@ START_TEST(a_role_adds_the_bytes_it_says)
 			continue;
 		size_t with = wire_bytes(&page);
 		const struct role_report *last = &page.roles[--page.role_count];
-		ck_assert_uint_eq(with - wire_bytes(&page), wire_role_bytes(last));
+		const size_t release = wire_release_bytes(last);
+		const size_t head =
+		    release > 0 && !wire_has_releases(&page) ? WIRE_RELEASES_HEAD_BYTES : 0;
+		ck_assert_uint_eq(with - wire_bytes(&page), wire_role_bytes(last) + release + head);
 	}
 }
 END_TEST

@@ -7,6 +7,7 @@
 #include "tests/sim/careless.h"
 #include "tests/sim/changes.h"
 #include "tests/sim/replicas.h"
+#include "tests/sim/stops.h"
 
 uint8_t chaos_host(struct run *run)
 {
@@ -353,6 +354,7 @@ void run_fault(struct world *world, void *context)
 	struct run *run = context;
 	if (run->is_over)
 		return;
+	stops_change(run);
 	int64_t next = rng_tail(&run->rng, run->is_hunted ? run->lease / 6 : run->gap) + 1;
 	if (!run->plot.is_on && (run->changes == NULL || !changes_fault(run)) &&
 	    (!run->has_copies || !replicas_fault(run)) && !careless_fault(run))

@@ -6,6 +6,7 @@
 #include "tests/sim/chaos.h"
 #include "tests/sim/constraints.h"
 #include "tests/sim/replicas.h"
+#include "tests/sim/stops.h"
 
 /* From so many roles on a heartbeat of older members has several pages. */
 enum { MS = 1000000, PPM_BOUND = DRIFT_PER_MILLE * 1000, PRESETS = 4 };
@@ -336,4 +337,5 @@ void run_draw(struct run *run, uint64_t seed, const struct profile *profile, str
 		pair_draw(run, plan);
 	if (run->has_copies)
 		replicas_draw(run, plan);
+	stops_draw(run, plan);
 }

@@ -20,6 +20,7 @@ simulation_lib = static_library('simulation',
   'replicas_heal.c',
   'replicas_restores.c',
   'run.c',
+  'stops.c',
   'takeover.c',
   dependencies: world)
 simulation = declare_dependency(link_with: simulation_lib, dependencies: world,
@@ -39,6 +40,8 @@ foreach name, row : {
   'replicas': [['--profile', 'replicas'], 2000, 20000, 200000],
   'copy-commands': [['--profile', 'copy-commands'], 500, 5000, 50000],
   'random-policy': [['--profile', 'random-policy'], 1000, 5000, 50000],
+  'stops': [['--stops'], 2000, 20000, 200000],
+  'stops-changing': [['--stops', '--profile', 'changing'], 300, 3000, 30000],
   'sealed': [['--sealed'], 300, 2000, 30000],
   'sealed-changing': [['--sealed', '--profile', 'changing'], 100, 1000, 10000],
 }

@@ -11,6 +11,7 @@
 #include <time.h>
 
 #include "tests/sim/run.h"
+#include "tests/sim/stops.h"
 #include "tests/world/show.h"
 
 enum { LAST_LINES = 60, PATH_BYTES = 4096, MS = 1000000 };
@@ -21,7 +22,7 @@ struct options {
 	uint64_t takeovers; /* 0: as many as the seeds give */
 	const struct profile *profile;
 	bool verbose;
-	bool no_wire, sealed;
+	bool no_wire, sealed, has_stops;
 	const char *program; /* path of this program; its directory has this length */
 	int directory_length;
 };
@@ -29,7 +30,7 @@ struct options {
 struct total {
 	uint64_t seeds, takeovers, events, pages, acknowledged, timed[DELAYS], timed_with_returns;
 	uint64_t generations, forced, rescued;
-	uint64_t careless_acts, assumed[ASSUMPTIONS];
+	uint64_t careless_acts, resets, assumed[ASSUMPTIONS];
 	uint64_t rebuilds, kept, excused;
 	int64_t virtual_ns, slowest_settled_ms, slowest_bound_ms;
 };
@@ -43,7 +44,7 @@ static void print_line(void *context, const char *line)
 static int usage(void)
 {
 	fprintf(stderr, "usage: sim [--seed N | --first N] [--seeds COUNT] [--takeovers COUNT]\n"
-	                "           [--profile NAME] [--verbose] [--no-wire | --sealed]\n"
+	                "           [--profile NAME] [--stops] [--verbose] [--no-wire | --sealed]\n"
 	                "profiles:");
 	for (unsigned i = 0; i < run_profile_count; i++)
 		fprintf(stderr, " %s", run_profiles[i].name);
@@ -85,6 +86,8 @@ static bool parse(int argc, char **argv, struct options *options)
 	for (int i = 1; i < argc; i++) {
 		if (strcmp(argv[i], "--verbose") == 0)
 			options->verbose = true;
+		else if (strcmp(argv[i], "--stops") == 0)
+			options->has_stops = true;
 		else if (strcmp(argv[i], "--no-wire") == 0)
 			options->no_wire = true;
 		else if (strcmp(argv[i], "--sealed") == 0)
@@ -111,6 +114,7 @@ static void add(struct total *total, const struct run *run)
 	const struct world *world = run->world;
 	total->seeds++;
 	total->takeovers += run->has_copies ? world->check.data.takeovers : world->check.starts;
+	total->resets += world->check.resets;
 	total->kept += world->check.data.kept;
 	total->rebuilds += world->check.data.rebuilds;
 	total->excused += world->check.data.excused;
@@ -170,10 +174,11 @@ static void report_violation(const struct options *options, struct run *run, uin
 	printf("sim: seed %" PRIu64 " (%s): %s\n", seed, run->profile->name,
 	       run->world->check.violation);
 	write_story(options, run, seed);
-	printf("replay: sim --seed %" PRIu64 "%s%s%s%s --verbose\n", seed,
+	printf("replay: sim --seed %" PRIu64 "%s%s%s%s%s --verbose\n", seed,
 	       options->profile != NULL ? " --profile " : "",
 	       options->profile != NULL ? options->profile->name : "",
-	       options->no_wire ? " --no-wire" : "", options->sealed ? " --sealed" : "");
+	       options->no_wire ? " --no-wire" : "", options->sealed ? " --sealed" : "",
+	       options->has_stops ? " --stops" : "");
 }
 
 static void report_timed(const struct total *total)
@@ -224,6 +229,7 @@ static void report(const struct total *total, bool violated, struct timespec sin
 		printf("sim: %" PRIu64 " generations, %" PRIu64 " forced; %" PRIu64
 		       " seeds needed an operator after healing\n",
 		       total->generations, total->forced, total->rescued);
+	printf("sim: %" PRIu64 " hosts were reset in time\n", total->resets);
 	report_assumptions(total);
 	if (total->rebuilds == 0)
 		report_timed(total);
@@ -252,6 +258,8 @@ int main(int argc, char **argv)
 	options.directory_length = slash == NULL ? 0 : (int)(slash + 1 - argv[0]);
 	if (!parse(argc, argv, &options))
 		return usage();
+	if (options.has_stops)
+		stops_everywhere();
 	struct timespec since;
 	clock_gettime(CLOCK_MONOTONIC, &since);
 	struct world *world = world_open();

@@ -25,7 +25,9 @@ struct loss {
 	uint64_t epochs[WORLD_ROLES_MAX]; /* at which they ran */
 	int64_t at;
 	int64_t election;                 /* a heartbeat and ten round trips */
-	int64_t plain_at;                 /* a promise and that after `at` */
+	int64_t plain_at;                 /* the usual promise and that after `at` */
+	int64_t longer[WORLD_ROLES_MAX];  /* what a role's own release adds to that */
+	int64_t former[WORLD_ROLES_MAX];  /* see former_timing */
 	int64_t fencing, disarm, polling; /* waits that are known at that moment */
 	int64_t return_at[MEMBERS_MAX];   /* INT64_MAX: it does not */
 	uint32_t generation;              /* its number, on the disk of the owner */
@@ -118,17 +120,18 @@ static int64_t polling(const struct run *run, uint8_t owner)
 
 /* The vote of a passive witness keeps the longest timing that its holder has declared. Returns by
  * how many nanoseconds that outlasts the owner's present promise. */
-static int64_t former_timing(const struct world *world, uint8_t owner)
+static int64_t former_timing(const struct world *world, uint8_t owner, uint8_t role)
 {
 	const struct store *store = &world->store;
-	const int64_t present = timing_promise(world->hosts[owner].setup.timing).ns;
+	const int64_t present = host_promise(&world->hosts[owner], role).ns;
 	int64_t excess = 0;
 	if (store->count == 0)
 		return 0;
 	const struct witness_votes *votes = &store->history[(store->count - 1) % STORE_HISTORY];
 	for (const struct witness_vote *v = votes->votes; v < votes->votes + votes->count; v++) {
 		const struct timing declared = {.lease = v->lease, .release = v->release};
-		if (v->holder == world->setup.members[owner].id)
+		if (v->holder == world->setup.members[owner].id &&
+		    v->role == world->setup.roles[role].id)
 			excess = longer(excess, timing_promise(declared).ns - present);
 	}
 	return excess;
@@ -269,7 +272,7 @@ static int64_t passive_wait(const struct world *world, const struct loss *loss, 
 	if (setup_passive(&world->setup) == NO_MEMBER)
 		return 0;
 	const bool has_rebooted = loss->kind == LOSS_POWER && loss->back_at != INT64_MAX;
-	return loss->polling + contests * retry(world) +
+	return loss->polling + loss->former[role] + contests * retry(world) +
 	       (has_rebooted ? world->plan.write_max : 0) +
 	       (loss->kind == LOSS_DEAF ? clock_true_span(&host->clock, host->setup.timing.lease)
 	                                : 0);
@@ -287,7 +290,7 @@ static int64_t script_wait(const struct world *world, const struct loss *loss, u
 	/* One whose end is not known yet has not ended. */
 	const int64_t ends_at = host->presence[role].ends_at;
 	const int64_t end = ends_at == INT64_MAX ? world->now : ends_at;
-	const int64_t wait = longer(end - loss->plain_at + loss->election, 0);
+	const int64_t wait = longer(end - loss->plain_at - loss->longer[role] + loss->election, 0);
 	return is_back ? wait
 	               : shorter(wait, clock_true_span(&host->clock, host->setup.timing.lease));
 }
@@ -325,10 +328,11 @@ static int64_t follow_role(struct run *run, struct loss *loss, uint8_t role)
 {
 	struct world *world = run->world;
 	enum delay reason;
-	const int64_t due = loss->plain_at + allowance(world, loss, role, &reason);
+	const int64_t plain_at = loss->plain_at + loss->longer[role];
+	const int64_t due = plain_at + allowance(world, loss, role, &reason);
 	if (world->check.last_epoch[role] != loss->epochs[role]) {
 		loss->roles &= ~(UINT64_C(1) << role);
-		run->timed[world->now <= loss->plain_at ? DELAY_NONE : reason]++;
+		run->timed[world->now <= plain_at ? DELAY_NONE : reason]++;
 		run->timed_with_returns += loss->has_returns;
 		return INT64_MAX;
 	}
@@ -336,7 +340,7 @@ static int64_t follow_role(struct run *run, struct loss *loss, uint8_t role)
 		check_violation(world, "%s is not taken over %" PRId64 " us after %s was lost",
 		                story_role(world, role), (due - loss->at) / 1000,
 		                story_host(world, loss->owner));
-	return world->now < loss->plain_at ? loss->plain_at : due;
+	return world->now < plain_at ? plain_at : due;
 }
 
 static int64_t follow_roles(struct run *run, struct loss *loss)
@@ -363,10 +367,15 @@ bool takeover_is_in_time(struct run *run, uint8_t owner)
 	    .election = bound_after(run, (struct span){0}),
 	    .fencing = fencing(world, owner),
 	    .disarm = chaos_disarm_wait(world),
-	    .polling = polling(run, owner) + former_timing(world, owner),
+	    .polling = polling(run, owner),
 	};
 	if (loss.roles == 0)
 		return true;
+	for (uint8_t r = 0; r < world->hosts[owner].setup.role_count; r++) {
+		const struct span promise = host_promise(&world->hosts[owner], r);
+		loss.longer[r] = world->now + bound_after(run, promise) - loss.plain_at;
+		loss.former[r] = former_timing(world, owner, r);
+	}
 	memcpy(loss.epochs, world->check.last_epoch, sizeof loss.epochs);
 	memset(world->check.contests, 0, sizeof world->check.contests);
 	lose(run, &loss);

@@ -54,14 +54,14 @@ static bool claims(const struct host *host, uint64_t role)
 	return false;
 }
 
-/* A script whose `stop` takes longer than the others wait for it: excused as long as its host goes
- * on stopping it, and says so. */
+/* A script whose `stop` takes longer than the others wait for it. Only with accept_overlap is that
+ * excused, as long as its host goes on stopping it, and says so. */
 static bool is_overdue(const struct world *world, uint8_t h, uint8_t role)
 {
 	const struct host *host = &world->hosts[h];
 	const struct layer_role *layer = &host->layers.roles[role];
 	struct instant end = instant_plus(layer->lease_end, layer->limit);
-	if (!programs_have_script(world, h, role) ||
+	if (world->plan.resets || !programs_have_script(world, h, role) ||
 	    instant_before(clock_show(&host->clock, world->now), end))
 		return false;
 	return host->state != HOST_RUNNING || (host->presence[role].state == RUN_STOPPING &&

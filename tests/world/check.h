@@ -78,7 +78,8 @@ struct check {
 	uint64_t next_handle;
 	unsigned request_count; /* entries used, the oldest is overwritten */
 	struct check_request requests[CHECK_REQUESTS_MAX];
-	int64_t grace; /* a command nobody waits for any more may take effect this long */
+	int64_t grace;   /* a command nobody waits for any more may take effect this long */
+	uint64_t resets; /* by a watchdog, or by the host itself */
 	uint64_t starts;
 	uint64_t acknowledged;
 	uint64_t assumed[ASSUMPTIONS];

@@ -644,6 +644,19 @@ void host_set_timing(struct world *world, uint8_t h, struct timing timing)
 		host_step(world, h, &(struct event){.kind = EVENT_DEADLINE});
 }
 
+void host_set_release(struct world *world, uint8_t h, uint8_t role, struct span release)
+{
+	world->hosts[h].setup.roles[role].release = release;
+	host_step(world, h, &(struct event){.kind = EVENT_RELEASE, .as.release = {role, release}});
+}
+
+struct span host_promise(const struct host *host, uint8_t role)
+{
+	struct timing timing = host->setup.timing;
+	timing.release = setup_release(&host->setup, timing, host->setup.roles[role].release);
+	return timing_promise(timing);
+}
+
 /* What waits by this clock waits anew. */
 static void follow_rate(struct world *world, uint8_t h)
 {

@@ -127,6 +127,10 @@ void host_begins_start(struct world *world, uint8_t host, uint8_t role);
 void host_step(struct world *world, uint8_t host, struct event *event);
 
 void host_set_timing(struct world *world, uint8_t host, struct timing timing);
+/* The role needs this release from now on, also in later processes. */
+void host_set_release(struct world *world, uint8_t host, uint8_t role, struct span release);
+/* The promise that the host asks for as the owner of the role, without a gate. */
+struct span host_promise(const struct host *host, uint8_t role);
 
 /* The clock changes its rate, and whoever waits for it waits anew. */
 void host_drift(struct world *world, uint8_t host, int64_t ppm);

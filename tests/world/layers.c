@@ -37,8 +37,12 @@ void layers_follow(struct world *world, uint8_t h, uint8_t roles)
 	struct host *host = &world->hosts[h];
 	for (uint8_t r = 0; r < roles; r++) {
 		struct layer_role *role = &host->layers.roles[r];
+		const struct instant was_due = instant_plus(role->lease_end, role->limit);
 		role->lease_end = role->gate_end = member_lease_end(host->member, r);
 		role->limit = host->member->roles[r].claim.release_limit;
+		if (world->plan.resets && host->presence[r].state != RUN_DOWN &&
+		    instant_before(instant_plus(role->lease_end, role->limit), was_due))
+			layers_watch(world, h, r);
 	}
 }
 
@@ -108,8 +112,18 @@ static void plan_look(struct world *world, uint8_t h, uint8_t role, enum happeni
 		           &(struct happening){.kind = kind, .host = h, .role = role});
 }
 
-static struct instant reset_by(const struct layer_role *layer)
+/* Whether the host resets itself for the role, as long as its worker or its guard runs. */
+static bool resets_for(const struct world *world, uint8_t h, uint8_t role)
 {
+	return world->plan.resets && programs_have_script(world, h, role);
+}
+
+/* For a script the reset may take until the last moment. */
+static struct instant reset_by(const struct world *world, uint8_t h, uint8_t role)
+{
+	const struct layer_role *layer = &world->hosts[h].layers.roles[role];
+	if (resets_for(world, h, role))
+		return instant_plus(layer->lease_end, layer->limit);
 	return instant_plus(layer->lease_end, span_divided(layer->limit, WATCHDOG_SHARE));
 }
 
@@ -119,8 +133,9 @@ void layers_watch(struct world *world, uint8_t h, uint8_t role)
 	struct layer_role *layer = &layers->roles[role];
 	if (layers->guard == GUARD_RUNNING)
 		plan_look(world, h, role, HAPPEN_GUARD, layer->lease_end, &layer->guard_at);
-	if (world->plan.watchdog)
-		plan_look(world, h, role, HAPPEN_WATCHDOG, reset_by(layer), &layer->watchdog_at);
+	if (world->plan.watchdog || world->plan.resets)
+		plan_look(world, h, role, HAPPEN_WATCHDOG, reset_by(world, h, role),
+		          &layer->watchdog_at);
 }
 
 void layers_guard_looks(struct world *world, uint8_t h, uint8_t role)
@@ -147,11 +162,16 @@ void layers_watchdog_looks(struct world *world, uint8_t h, uint8_t role)
 	layer->watchdog_at = INT64_MAX;
 	if (host->presence[role].state == RUN_DOWN || !host->powered)
 		return;
-	if (instant_before(clock_show(&host->clock, world->now), reset_by(layer))) {
-		plan_look(world, h, role, HAPPEN_WATCHDOG, reset_by(layer), &layer->watchdog_at);
+	const struct instant due = reset_by(world, h, role);
+	if (instant_before(clock_show(&host->clock, world->now), due)) {
+		plan_look(world, h, role, HAPPEN_WATCHDOG, due, &layer->watchdog_at);
 		return;
 	}
-	story_tell(world, h, "(the watchdog resets the host)");
+	if (!world->plan.watchdog && (host->layers.unattended || !resets_for(world, h, role)))
+		return;
+	story_tell(world, h,
+	           world->plan.watchdog ? "(the watchdog resets the host)" : "(resets itself)");
+	world->check.resets++;
 	host_crash(world, h, true, false);
 	world_plan(world, rng_between(&world->rng, 0, layer->limit.ns + 1),
 	           &(struct happening){.kind = HAPPEN_BOOT, .host = h});
@@ -187,6 +207,8 @@ void layers_attend(struct world *world, uint8_t h)
 			programs_lose_guard(world, h, r);
 		if (was && !unattended)
 			come_back(world, h, r);
+		if (was && !unattended && world->plan.resets)
+			layers_watch(world, h, r);
 	}
 }
 

@@ -26,8 +26,9 @@ struct plan_role {
 	struct span penalty_wait; /* likewise; 0: it has no ranking probes */
 	bool holds;
 	bool fences, on_proof;
-	bool is_gated; /* only an address, which counts as down once it is silent */
-	uint8_t paths; /* as setup_role.paths */
+	bool is_gated;       /* only an address, which counts as down once it is silent */
+	struct span release; /* as in setup_role; with plan.resets, only such roles have scripts */
+	uint8_t paths;       /* as setup_role.paths */
 	uint64_t never_with, avoid, with, with_replica, after;
 	struct span after_timeout;
 	bool lacks_influence;
@@ -96,6 +97,8 @@ struct plan {
 	int64_t start_max, stop_max; /* start and graceful stop of a role take up to this */
 	/* Only its `stop` brings a role down, which takes up to this; 0: a kill does. */
 	int64_t script_max;
+	/* As by default, a host resets itself if a script is late; else overlaps are accepted. */
+	bool resets;
 	int64_t write_min, write_max; /* a write of the state file takes this long */
 	bool tells_early;       /* and says that it is through at its beginning, which is wrong */
 	int64_t timer_late_max; /* timers fire up to this late */

@@ -12,8 +12,11 @@ enum { ASK_AGAIN_NS = 5000000 };
 
 static bool is_scripted(const struct world *world, uint8_t h, uint8_t role)
 {
-	return world->plan.script_max > 0 ||
-	       (role < WORLD_ROLES_MAX && world->hosts[h].behaviour[role].script_time >= 0);
+	if (role == WORLD_ROLES_MAX)
+		return world->plan.script_max > 0;
+	return world->hosts[h].behaviour[role].script_time >= 0 ||
+	       (world->plan.script_max > 0 &&
+	        (!world->plan.resets || world->plan.roles[role].release.ns > 0));
 }
 
 static bool is_script(const struct world *world, uint8_t h, const struct program *program)

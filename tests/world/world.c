@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "proto/lease/long_promise.h"
 #include "tests/world/copy.h"
 
 /* A command waits this many of the asking member's leases for its answer. */
@@ -100,6 +101,7 @@ static void setup_roles(const struct plan *plan, struct setup *setup, uint8_t co
 		out->fences = role->fences;
 		out->on_proof = role->on_proof;
 		out->is_gated = role->is_gated;
+		out->release = role->release;
 		out->never_with = role->never_with;
 		out->avoid = role->avoid;
 		out->with = role->with;
@@ -386,8 +388,12 @@ struct span world_longest_promise(const struct world *world)
 	for (uint8_t h = 0; h < world->plan.member_count; h++) {
 		const struct host *host = &world->hosts[h];
 		struct span promise = timing_promise(host->setup.timing);
-		if (host_is_up(host) && host->member->longest_promise.ns > promise.ns)
-			promise = host->member->longest_promise;
+		for (uint8_t r = 0; r < host->setup.role_count; r++)
+			promise = span_longer(promise, host_promise(host, r));
+		if (host_is_up(host))
+			promise = span_longer(promise, long_promise_longest(host->member));
+		if (host->disk.has)
+			promise = span_longer(promise, host->disk.now.long_promise.span);
 		if (promise.ns > longest.ns)
 			longest = promise;
 	}

@@ -365,6 +365,13 @@ static uint64_t pack_number(struct codec *codec, uint64_t value, uint64_t max)
 	return value > max ? 0 : value;
 }
 
+static void pack_release(struct codec *codec, struct entry_history *history, struct entry *entry)
+{
+	(void)history;
+	pack_role(codec, &entry->event.as.release.role);
+	varint_i64(codec, &entry->event.as.release.needed.ns);
+}
+
 static void pack_copy(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
 	struct copy_status *status = &history->copy;
@@ -423,7 +430,7 @@ static pack_event *const events[] = {
     [EVENT_FORCE] = pack_force,         [EVENT_MAINTENANCE] = pack_maintenance,
     [EVENT_RESTARTED] = pack_restarted, [EVENT_STOP_FAILED] = pack_resources,
     [EVENT_WRITES] = pack_writes,       [EVENT_PENALTY] = pack_penalty,
-    [EVENT_COPY] = pack_copy,
+    [EVENT_COPY] = pack_copy,           [EVENT_RELEASE] = pack_release,
 };
 enum { EVENT_KINDS = sizeof events / sizeof events[0] };
 

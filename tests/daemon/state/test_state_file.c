@@ -37,6 +37,8 @@ START_TEST(the_largest_state_fits)
 	before.voters.count = MEMBERS_MAX;
 	for (uint8_t i = 0; i < MEMBERS_MAX; i++)
 		before.voters.ids[i] = i + 1U;
+	before.long_promise = (struct long_promise){span_ms(95000), 5};
+	before.roles_id = 77;
 	before.role_count = ROLES_MAX;
 	for (uint8_t i = 0; i < ROLES_MAX; i++)
 		before.roles[i] = (struct durable_role){
@@ -44,6 +46,8 @@ START_TEST(the_largest_state_fits)
 	ck_assert_uint_eq(state_file_encode(&owner, &before, bytes), STATE_FILE_BYTES);
 	ck_assert_int_eq(state_file_decode(bytes, STATE_FILE_BYTES, &whose, &after, NULL), CODE_OK);
 	durable_assert_same(&before, &after);
+	ck_assert_mem_eq(&before.long_promise, &after.long_promise, sizeof after.long_promise);
+	ck_assert_uint_eq(after.roles_id, before.roles_id);
 }
 END_TEST
 

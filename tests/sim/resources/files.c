@@ -382,6 +382,9 @@ static void identify(const struct entry *entry, uint8_t r, struct identities *se
 		set->ids[set->count++] = 1u + entry->is.name;
 }
 
+/* Shorter than some of the stops, so that hosts have to reset themselves. */
+enum { SCRIPT_RELEASE_MS = 4000 };
+
 void file_to_setup(const struct file *file, struct setup *setup)
 {
 	setup->config_digest = 1;
@@ -395,9 +398,12 @@ void file_to_setup(const struct file *file, struct setup *setup)
 		for (uint8_t n = 0; n < from->node_count; n++)
 			role->nodes[n] = (from->first_node + n) % NODES;
 		role->identities.count = 0;
+		role->release = (struct span){0};
 		for (uint8_t e = 0; e < from->count; e++) {
 			const struct entry *entry = &file->lists[r].entries[e];
 			identify(entry, r, &role->identities);
+			if (entry->is.kind >= KIND_SCRIPT && !entry->is.is_everywhere)
+				role->release = span_ms(SCRIPT_RELEASE_MS);
 			digest = digest * 1021 + entry->is.name * 32u + entry->is.program * 2u +
 			         entry->is.version;
 		}

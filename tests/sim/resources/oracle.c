@@ -511,7 +511,7 @@ static bool has_turn(const struct view *view, uint8_t r, const struct resource_k
 	                              has_critical_up(view, catalog_leaders(known->lists, r))));
 }
 
-/* Roles that share a resource may run on two nodes. No layer can end a script in time. */
+/* Roles that share a resource may run on two nodes. With accept_overlap so may a script. */
 static void check_one_copy(const struct view *view, const struct entry *entry, uint8_t r)
 {
 	const struct view other = view_of(view->trial, NODES - 1 - view->h);
@@ -523,7 +523,7 @@ static void check_one_copy(const struct view *view, const struct entry *entry, u
 		return;
 	if (copy->is_by_hand)
 		view->trial->tallies[EXCUSED_BY_HAND]++;
-	else if (copy->is.kind >= KIND_SCRIPT && is_recorded(copy) &&
+	else if (!view->world->plan.resets && copy->is.kind >= KIND_SCRIPT && is_recorded(copy) &&
 	         (bits_have(other.known->forced, copy->role) ||
 	          !host_is_up(&view->world->hosts[other.h])))
 		view->trial->tallies[EXCUSED_SCRIPT]++;

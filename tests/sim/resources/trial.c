@@ -14,6 +14,8 @@ enum {
 	/* After healing, the operator clears the failures this often. */
 	CLEAR_S = 15,
 	CONVERGE_S = 130,
+	/* The other histories have the default settings, not accept_overlap. */
+	ACCEPTING_ONE_IN = 4,
 };
 
 static struct rng rng_for(const struct trial *trial, uint64_t subject, int64_t time)
@@ -115,6 +117,7 @@ static void begin(struct trial *trial, uint64_t seed)
 	                    .change_max = INT64_C(100) * MS,
 	                    .keeps = true,
 	                    .gate = true,
+	                    .resets = seed % ACCEPTING_ONE_IN != 0,
 	                    .write_max = MS,
 	                    .network.delay = MS / 3};
 	for (uint8_t h = 0; h <= NODES; h++)

@@ -1,0 +1,210 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * After a reboot a voter abstains for the longest promise that its disk knows of (voter.c). One
+ * role with a release of a minute would so keep every role waiting for a minute. The disk therefore
+ * has a second bound, for a set of roles of this member's file. It serves only for a bid whose
+ * resources the file lists for the role; any other bid raises the first bound. With another list of
+ * roles, the second bound counts for all of them.
+ *
+ * Once the usual abstention is over, no forgotten vote can begin or extend a lease, because the
+ * first bound covers the lease of every bid. But a former owner may still be stopping the role. So
+ * until the second bound is over, no seeker gets the vote for such a role, and no other role gets a
+ * vote for one of its resources.
+ *
+ * An owner gets the vote, because a lease that is valid proves that all earlier owners are down. If
+ * it was valid after the usual abstention, no later owner rests on a forgotten vote either. Only
+ * that owner can then need the forgotten promise, which becomes an ordinary promise to it: a
+ * planned move frees the vote at once.
+ */
+#include "proto/lease/long_promise.h"
+
+#include "proto/lease/record.h"
+#include "proto/lease/release.h"
+#include "proto/state/peers.h"
+
+static bool includes(struct long_promise all, struct long_promise part)
+{
+	return all.span.ns >= part.span.ns && (part.roles & ~all.roles) == 0;
+}
+
+static struct long_promise joined(struct long_promise a, struct long_promise b)
+{
+	return (struct long_promise){span_longer(a.span, b.span), a.roles | b.roles};
+}
+
+struct span long_promise_longest(const struct member *m)
+{
+	return span_longer(m->longest_promise, m->long_promises.newest.span);
+}
+
+/* --- the disk */
+
+static void need(struct step *step, struct long_promise promise)
+{
+	struct long_promises *own = &step->m->long_promises;
+	own->needed = joined(own->needed, promise);
+	if (includes(own->newest, promise))
+		return;
+	own->newest = joined(own->newest, promise);
+	own->write_seq = step_persist(step);
+}
+
+/* The next owner may have a longer lease, and its takeover should not wait for this disk. */
+static struct span for_any_node(const struct member *m, uint8_t r, const struct bid *bid)
+{
+	const struct setup_role *role = &m->setup->roles[r];
+	struct span longest = bid->usual_promise;
+	for (uint8_t i = 0; i < role->node_count; i++)
+		longest = span_longer(longest, timing_promise(m->peers[role->nodes[i]].timing));
+	longest = span_shorter(longest, m->longest_promise);
+	return promise_capped((struct span){bid->promise.ns + longest.ns - bid->usual_promise.ns});
+}
+
+struct span long_promise_request(struct step *step, uint8_t r, const struct bid *bid,
+                                 const struct identities *what)
+{
+	const struct member *m = step->m;
+	const struct long_promise on_disk = m->long_promises.on_disk;
+	if (bid->promise.ns <= bid->usual_promise.ns || r >= m->setup->role_count ||
+	    !identities_cover(&m->setup->roles[r].identities, what)) {
+		record_need_promise(step, bid->promise);
+		return m->longest_on_disk;
+	}
+	record_need_promise(step, bid->usual_promise);
+	need(step, (struct long_promise){for_any_node(m, r, bid), role_bit(r)});
+	if (bid->usual_promise.ns > m->longest_on_disk.ns || !set_has(on_disk.roles, r))
+		return m->longest_on_disk;
+	return span_longer(m->longest_on_disk, on_disk.span);
+}
+
+static struct long_promise for_own_claim(const struct member *m, uint8_t r, struct span release)
+{
+	if (release.ns <= m->timing.release.ns)
+		return (struct long_promise){0};
+	return (struct long_promise){timing_promise(timing_with_release(m->timing, release)),
+	                             role_bit(r)};
+}
+
+static bool is_as_listed(const struct member *m, uint8_t r)
+{
+	return m->roles[r].claim.state == CLAIM_NONE ||
+	       identities_cover(&m->setup->roles[r].identities, &m->roles[r].claim.covers);
+}
+
+bool long_promise_is_stored(const struct member *m, uint8_t r, struct span release)
+{
+	const struct long_promise promise = for_own_claim(m, r, release);
+	return promise.span.ns <= m->longest_on_disk.ns ||
+	       (includes(m->long_promises.on_disk, promise) && is_as_listed(m, r));
+}
+
+static void store_ahead(struct step *step, uint8_t r)
+{
+	const struct member *m = step->m;
+	const struct long_promise promise = for_own_claim(m, r, release_whole(m, r));
+	if (is_as_listed(m, r))
+		need(step, promise);
+	else
+		record_need_promise(step, promise.span);
+}
+
+void long_promise_persisted(struct member *m, uint64_t write_seq)
+{
+	if (write_seq >= m->long_promises.write_seq)
+		m->long_promises.on_disk = m->long_promises.newest;
+}
+
+/* The argument is that of forget_lapsed_promises in record.c. */
+static void forget_lapsed(struct step *step)
+{
+	struct long_promises *own = &step->m->long_promises;
+	const struct long_promise needed = own->needed;
+	if (own->forgotten != 0 ||
+	    !instant_reached(step->now, instant_plus(own->needed_since, own->newest.span)))
+		return;
+	own->needed = (struct long_promise){0};
+	own->needed_since = step->now;
+	if (includes(needed, own->newest))
+		return;
+	own->newest = needed;
+	own->on_disk = (struct long_promise){span_shorter(own->on_disk.span, needed.span),
+	                                     own->on_disk.roles & needed.roles};
+	own->write_seq = step_persist(step);
+}
+
+void long_promise_update(struct step *step)
+{
+	struct member *m = step->m;
+	struct long_promises *own = &m->long_promises;
+	if (own->forgotten != 0 && step_reached(step, own->forgotten_until)) {
+		own->forgotten = 0;
+		step_changed(step);
+	}
+	for (uint8_t r = 0; r < m->setup->role_count; r++)
+		if (release_whole(m, r).ns > m->timing.release.ns && member_is_candidate(m, r))
+			store_ahead(step, r);
+	forget_lapsed(step);
+}
+
+/* --- after a reboot */
+
+static uint64_t find_forgotten(const struct kept *kept)
+{
+	uint64_t roles = 0;
+	for (uint8_t i = 0; i < kept->role_count; i++)
+		if (kept->roles[i].abstains != 0)
+			roles |= role_bit(i);
+	return roles;
+}
+
+/* The kept memory has no room for the end of the wait, but the usual abstention ended later than
+ * the wait began. */
+void long_promise_begin(struct member *m, const struct durable *durable, const struct kept *kept)
+{
+	struct long_promises *own = &m->long_promises;
+	own->needed_since = m->now;
+	if (durable == NULL || durable->long_promise.roles == 0)
+		return;
+	const struct span span = promise_capped(durable->long_promise.span);
+	const uint64_t roles = durable->long_promise.roles;
+	const uint64_t forgotten = kept == NULL ? roles : find_forgotten(kept) & roles;
+	const struct instant until = instant_plus(kept == NULL ? m->now : m->abstain_until, span);
+	if (durable->roles_id == m->roles_id) {
+		own->newest = own->on_disk = (struct long_promise){span, roles};
+		own->forgotten = forgotten;
+		own->forgotten_until = until;
+		return;
+	}
+	m->longest_promise = span_longer(m->longest_promise, span);
+	if (forgotten != 0)
+		m->abstain_until = instant_later(m->abstain_until, until);
+}
+
+bool long_promise_is_forgotten(const struct member *m, uint8_t r)
+{
+	return set_has(m->long_promises.forgotten, r);
+}
+
+bool long_promise_forbids(const struct member *m, uint8_t r, const struct bid *bid,
+                          const struct identities *what)
+{
+	for (uint8_t o = 0; m->long_promises.forgotten != 0 && o < m->setup->role_count; o++)
+		if (long_promise_is_forgotten(m, o) &&
+		    (o == r ? bid->claim == CLAIM_SEEKING
+		            : identities_meet(&m->setup->roles[o].identities, what)))
+			return true;
+	return false;
+}
+
+void long_promise_voted(struct step *step, uint8_t r, const struct bid *bid)
+{
+	struct member *m = step->m;
+	struct role *role = &m->roles[r];
+	if (!long_promise_is_forgotten(m, r) || bid->claim != CLAIM_HOLDING ||
+	    instant_before(bid->valid_at, m->abstain_until))
+		return;
+	voter_bind(&role->voter, m->long_promises.forgotten_until);
+	role->firm_until = instant_later(role->firm_until, m->long_promises.forgotten_until);
+	m->long_promises.forgotten &= ~role_bit(r);
+	step_changed(step);
+}
