@@ -257,6 +257,8 @@ struct config_role {
 	struct command hook;      /* the role's hook; no words: the cluster's hook applies */
 	struct span hook_timeout; /* 0: the cluster's hook_timeout applies */
 
+	struct span release; /* the key of that name; 0: not set, see overlap_release */
+
 	struct command notify_state; /* runs when this node's state in the role changes */
 
 	char spn[CONFIG_HOST_BYTES]; /* the Kerberos name, "HTTP/app.example.org"; "": none */
@@ -320,9 +322,10 @@ struct config_match {
 	bool binds;            /* a node that disagrees cannot own the role */
 };
 
-/* Whether to use a feature that a host may lack. */
-enum config_use { USE_OFF, USE_AUTO, USE_REQUIRED };
-enum config_escalate { ESCALATE_NONE, ESCALATE_REBOOT };
+/* Whether to use a feature that a host may lack. "When needed" is only for the watchdog and the
+ * reboot, and means for the stops that killing does not replace; see overlap.h. */
+enum config_use { USE_OFF, USE_AUTO, USE_REQUIRED, USE_WHEN_NEEDED };
+enum config_escalate { ESCALATE_NONE, ESCALATE_REBOOT, ESCALATE_WHEN_NEEDED };
 
 struct config {
 	char cluster[NAME_BYTES];

@@ -438,6 +438,7 @@ static enum code load(const char *text, size_t length, const struct public_key *
 	paths_find(config);
 	ranking_find(config);
 	follow_mark_roles(config);
+	overlap_complete(config);
 	for (uint8_t i = 0; i < config->setup.role_count; i++)
 		config->setup.roles[i].definition = digest_role(config, i, FOR_OTHERS);
 	return CODE_OK;

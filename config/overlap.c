@@ -4,67 +4,107 @@
  */
 #include "config/overlap.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "config/command.h"
 #include "config/ocf.h"
-#include "config/print.h"
 #include "config/resource_type.h"
+#include "config/role.h"
 
-enum { RELEASE_MAX_MS = 10 * 60 * 1000, GUARD_GRACE_MS = 100 };
+enum {
+	/* A reboot takes the reason to the disk first, and may hang for a second in a driver. */
+	RESET_MARGIN_MS = 2000,
+	/* The guard replaces a hung worker after this long, and only then do the stops begin. */
+	STOP_BEGINS_MS = 1000,
+	/* systemd's default. Units and agents that allow more, often an hour or forever, want to
+	 * spare a planned stop; a takeover cannot wait that long. */
+	LEARNED_STOP_MAX_MS = 90 * 1000,
+};
 
-/* Returns the shortest `release`, in milliseconds, that covers a stop of this length. The guard
- * waits for a quarter of `release`, and at least for GUARD_GRACE_MS, before it replaces a hung
- * worker. */
-static int64_t covering_release_ms(struct span stop)
+bool overlap_matters(const struct config *config, uint8_t role,
+                     const struct config_resource *resource)
 {
-	const int64_t ms = stop.ns / 1000000;
-	if (ms == 0) /* only the agent knows the stop timeout */
-		return INT64_MAX;
-	return ms + (ms / 3 > GUARD_GRACE_MS ? ms / 3 : GUARD_GRACE_MS);
-}
-
-/* Returns the name of a role that lists the resource and that another node can take over without
- * fencing, or NULL. */
-static const char *find_unfenced_role(const struct config *config,
-                                      const struct config_resource *resource)
-{
-	for (uint8_t r = 0; r < config->setup.role_count; r++) {
-		const struct setup_role *role = &config->setup.roles[r];
-		if (memchr(config->roles[r].resources, (int)(resource - config->resources),
-		           config->roles[r].resource_count) != NULL &&
-		    role->node_count > 1 && !role->retired && !role->fences &&
-		    !ocf_is_on_drbd(config, r, resource))
-			return role->name;
-	}
-	return NULL;
-}
-
-bool overlap_find(const struct config *config, const struct config_resource *resource,
-                  struct span unit_stop, char text[OVERLAP_TEXT_BYTES])
-{
-	char release[SPAN_TEXT_BYTES] = "";
+	const struct setup_role *setup = &config->setup.roles[role];
 	if (type_key(resource->type, "kill_suffices") == NULL ||
-	    resource->kill_suffices == KILL_SUFFICES ||
-	    (resource->type == RESOURCE_SERVICE && unit_stop.ns == 0))
+	    resource->kill_suffices == KILL_SUFFICES)
 		return false;
-	if (resource->everywhere || resource->accepts_overlap || config->accepts_overlap ||
-	    config->watchdog == USE_REQUIRED || config->setup.is_pair)
+	if (resource->everywhere || resource->accepts_overlap || config->accepts_overlap)
 		return false;
-	const char *role = find_unfenced_role(config, resource);
-	const int64_t needed_ms =
-	    covering_release_ms(resource->stop_timeout.ns > 0 ? resource->stop_timeout : unit_stop);
-	if (role == NULL || needed_ms <= config->setup.timing.release.ns / 1000000)
-		return false;
-	if (needed_ms <= RELEASE_MAX_MS)
-		span_text(span_ms(needed_ms), release);
-	(void)snprintf(text, OVERLAP_TEXT_BYTES,
-	               "%s may run twice in a partition, as only a stop command ends resource "
-	               "%s: set fence, watchdog = required, %s%s, accept_overlap or kill_suffices",
-	               role, resource->name,
-	               release[0] != '\0' ? "release = " : "stop_timeout and release", release);
-	return true;
+	return setup->node_count > 1 && !setup->fences && !config->setup.is_pair &&
+	       !ocf_is_on_drbd(config, role, resource);
+}
+
+bool overlap_matters_anywhere(const struct config *config, const struct config_resource *resource)
+{
+	const uint64_t roles = roles_listing(config, (uint8_t)(resource - config->resources));
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		if (set_has(roles, r) && overlap_matters(config, r, resource))
+			return true;
+	return false;
+}
+
+struct span overlap_stop_time(const struct config_resource *resource, struct span learned)
+{
+	if (resource->type == RESOURCE_SERVICE && resource->kill_suffices == KILL_AUTO &&
+	    learned.ns == 0)
+		return learned;
+	if (resource->stop_timeout.ns > 0 || learned.ns == 0)
+		return times_of(resource, NULL).stop;
+	return span_shorter(learned, span_ms(LEARNED_STOP_MAX_MS));
+}
+
+/* After a lost lease all stop commands run at once, so the longest counts. Whoever requires a
+ * watchdog has chosen the reset instead of the wait. */
+struct role_release overlap_release(const struct config *config, uint8_t role,
+                                    const struct span *learned)
+{
+	const struct config_role *keys = &config->roles[role];
+	struct role_release found = {.release = keys->release};
+	for (uint8_t i = 0; i < keys->resource_count; i++) {
+		const struct config_resource *resource = &config->resources[keys->resources[i]];
+		const struct span stop = overlap_stop_time(
+		    resource, learned != NULL ? learned[keys->resources[i]] : (struct span){0});
+		if (stop.ns > found.stop.ns && overlap_matters(config, role, resource)) {
+			found.slowest = resource;
+			found.stop = stop;
+		}
+	}
+	if (found.slowest == NULL || config->watchdog == USE_REQUIRED)
+		return found;
+	const struct span least = span_ms(STOP_BEGINS_MS + RESET_MARGIN_MS);
+	found.release =
+	    keys->release.ns > 0 ? span_longer(keys->release, least) : span_plus(found.stop, least);
+	return found;
+}
+
+void overlap_complete(struct config *config)
+{
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		config->setup.roles[r].release = overlap_release(config, r, NULL).release;
+}
+
+struct span overlap_reset_margin(struct span release)
+{
+	return span_shorter(span_divided(release, 2), span_ms(RESET_MARGIN_MS));
+}
+
+/* --- rules */
+
+static bool release_is_too_short(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	const struct span release = config->roles[on->a->index].release;
+	evidence_span(evidence, 'x', config->setup.timing.release);
+	return release.ns > 0 && release.ns < config->setup.timing.release.ns;
+}
+
+static bool release_is_too_long(const struct subject *on, struct evidence *evidence)
+{
+	const struct setup *setup = &on->draft->config->setup;
+	const struct span release = on->draft->config->roles[on->a->index].release;
+	const struct span possible = setup_release(setup, setup->timing, release);
+	evidence_span(evidence, 'x', possible);
+	return possible.ns < release.ns;
 }
 
 /* Returns the file name of the command's program. The program of an OCF agent has its name. */
@@ -99,6 +139,13 @@ static bool kill_cannot_suffice(const struct subject *on, struct evidence *evide
 }
 
 const struct rule overlap_rules[] = {
+    {RULE_ERROR, release_is_too_short, .a = IN_ROLE,
+     .keys = {{SECTION_ROLE, "release"}, {SECTION_CLUSTER, "release"}, {SECTION_CLUSTER, "timing"}},
+     .sentence = "{a} has a shorter release than the cluster, whose {x} every role gets; raise it, "
+                 "or lower the release of [cluster]"},
+    {RULE_ERROR, release_is_too_long, .a = IN_ROLE,
+     .keys = {{SECTION_ROLE, "release"}, {SECTION_CLUSTER, "lease"}, {SECTION_CLUSTER, "timing"}},
+     .sentence = "{a} has a longer release than a passive witness can wait for; set at most {x}"},
     {RULE_ERROR, kill_cannot_suffice, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "kill_suffices"}},
      .sentence = "{a} has kill_suffices = yes, but killing processes does not stop what the "

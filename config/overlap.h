@@ -1,24 +1,43 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Finds out whether a resource can still run when another node starts it. After a lease has
- * expired, the other nodes wait only for `release`. That is enough for a resource that killing
- * stops, but not for one that only its stop command stops, such as a mount, a container or a guest.
+ * Keeps a resource from still running when another node starts it. After a lease has expired, the
+ * other nodes wait only for the role's release. The cluster's release is enough for what killing
+ * stops. A mount, a container or a guest ends only by its stop command, so its role gets a release
+ * that covers the command, and the host resets itself if the command has not succeeded by then.
  */
 #pragma once
 
 #include "config/config.h"
 #include "config/rules.h"
 
-enum { OVERLAP_TEXT_BYTES = 256 };
+/* Returns whether the role relies on this host to end the resource in time, if killing does not.
+ * False if the configuration rules the overlap out in another way, or accepts it. */
+bool overlap_matters(const struct config *config, uint8_t role,
+                     const struct config_resource *resource);
+/* Returns whether that is so for any role that lists the resource. */
+bool overlap_matters_anywhere(const struct config *config, const struct config_resource *resource);
 
-/*
- * Returns true, with a sentence that names the remedies, if only its stop command stops the
- * resource, and the configuration neither rules out nor accepts the overlap. For a service, only
- * the host knows whether the stop command is needed: `unit_stop` is the unit's stop timeout if so,
- * and otherwise 0.
- */
-bool overlap_find(const struct config *config, const struct config_resource *resource,
-                  struct span unit_stop, char text[OVERLAP_TEXT_BYTES]);
+/* Returns the time to allow for the resource's stop command, or 0 if killing is enough. `learned`
+ * is what only the host knows: the stop timeout that an agent advises, or that of a unit which
+ * needs its stop command. It is 0 for any other unit, and while nothing is known. */
+struct span overlap_stop_time(const struct config_resource *resource, struct span learned);
 
-/* Rules that refuse a stop which is known to leave the resource running. */
+/* What a role needs so that no second copy can run. */
+struct role_release {
+	struct span release; /* as setup_role.release */
+	/* the resource with the longest stop that the host must reset itself for; NULL: none */
+	const struct config_resource *slowest;
+	struct span stop; /* the time for that stop */
+};
+/* `learned` has an element for each resource of the configuration, or is NULL. */
+struct role_release overlap_release(const struct config *config, uint8_t role,
+                                    const struct span *learned);
+/* Sets setup_role.release of each role to what the file alone tells. */
+void overlap_complete(struct config *config);
+
+/* Returns how long before the end of `release` a reset has to begin. */
+struct span overlap_reset_margin(struct span release);
+
+/* Rules that refuse a release that cannot be kept, and a stop which is known to leave the resource
+ * running. */
 extern const struct rule overlap_rules[];

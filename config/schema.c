@@ -31,7 +31,8 @@ enum {
  * true. */
 static const char *const preset_words[] = {"lan", "fast", "ultra", "wan", NULL};
 static const char *const use_words[] = {"off", "auto", "required", NULL};
-static const char *const escalate_words[] = {"none", "reboot", NULL};
+static const char *const watchdog_words[] = {"off", "auto", "required", "when-needed", NULL};
+static const char *const escalate_words[] = {"none", "reboot", "when-needed", NULL};
 static const char *const witness_words[] = {"host", "directory", "etcd", "s3", NULL};
 static const char *const fence_words[] = {"never", "on-proof", "before-takeover", NULL};
 static const char *const hold_words[] = {"release", "hold", NULL};
@@ -85,7 +86,7 @@ static const struct row rows[] = {
      .defaults = {"auto"}, .words = use_words,
      .help = "whether a kernel packet filter blocks a role's addresses when its lease expires"},
     {"watchdog", IN_CLUSTER, VALUE_CHOICE, false, offsetof(struct config, watchdog), ONCE,
-     .defaults = {"off"}, .words = use_words,
+     .defaults = {"when-needed"}, .words = watchdog_words,
      .help = "whether a watchdog device reboots a node that hangs while it owns a role"},
     {"watchdog_device", IN_CLUSTER, VALUE_PATH, false, offsetof(struct config, watchdog_device),
      ONCE, .defaults = {"/dev/watchdog"},
@@ -95,7 +96,7 @@ static const struct row rows[] = {
      .otherwise = "the longest timeout that the lease and the release allow", .low = "1s",
      .high = "20m", .help = "how long after it was last fed the watchdog resets the host"},
     {"escalate", IN_CLUSTER, VALUE_CHOICE, false, offsetof(struct config, escalate), ONCE,
-     .defaults = {"none"}, .words = escalate_words,
+     .defaults = {"when-needed"}, .words = escalate_words,
      .help = "what a node does as a last resort when it cannot stop the resources of a role"},
     {"accept_overlap", IN_CLUSTER, VALUE_BOOL, false, offsetof(struct config, accepts_overlap),
      ONCE, .defaults = {"no"},
@@ -198,6 +199,9 @@ static const struct row rows[] = {
     {"no_quorum", IN_ROLE, VALUE_SWITCH, false, offsetof(struct config, setup.roles[0].holds),
      SETUP_ROLE, .defaults = {"release"}, .words = hold_words,
      .help = "what the role's owner does when it loses the majority"},
+    {"release", IN_ROLE, VALUE_SPAN, false, offsetof(struct config, roles[0].release), ROLE,
+     .otherwise = "long enough for the role's stop commands", .low = "5ms", .high = "10m",
+     .help = "how long a node has to stop the role after its lease has expired"},
     {"release_mode", IN_ROLE, VALUE_SWITCH, false, offsetof(struct config, setup.roles[0].is_gated),
      SETUP_ROLE, .defaults = {"cluster"}, .words = gated_words,
      .help = "what a takeover waits for after the old owner's lease has expired"},
@@ -627,7 +631,7 @@ const char *preset_word(enum timing_preset preset)
 
 const char *use_word(enum config_use use)
 {
-	return use_words[use];
+	return watchdog_words[use];
 }
 
 const char *escalate_word(enum config_escalate escalate)

@@ -6,6 +6,7 @@
 
 #include <assert.h>
 
+#include "config/overlap.h"
 #include "config/value.h"
 
 static const struct span SECOND = {1000000000};
@@ -13,6 +14,8 @@ static const struct span SECOND = {1000000000};
  * drift allowed between members. */
 static const struct span TICK = {100000000};
 static const int64_t RATE_DIVISOR = 50;
+/* With a longer timeout, the error of the device would outgrow the margin of a reset. */
+enum { STOP_TIMEOUT_MAX_S = 60 };
 
 static struct span whole_seconds(int64_t ns)
 {
@@ -80,6 +83,23 @@ enum code watchdog_fit(struct timing timing, struct span wanted, struct span *ti
 		return refuse_release(timing, fit, error);
 	*timeout = fit;
 	return CODE_OK;
+}
+
+struct span watchdog_margin(struct span release, struct span timeout)
+{
+	const struct span late = span_plus(TICK, span_divided(timeout, RATE_DIVISOR));
+	return span_shorter(span_divided(release, 2),
+	                    span_longer(overlap_reset_margin(release), late));
+}
+
+/* The timeout is as long as possible, so that a worker that stalls for a moment costs no reset. */
+struct span watchdog_fit_stop(struct timing timing, struct span wanted)
+{
+	const struct span most = wanted.ns > 0 ? wanted : span_times(SECOND, STOP_TIMEOUT_MAX_S);
+	const struct span margin = watchdog_margin(timing.release, most);
+	const struct span left =
+	    whole_seconds(timing.lease.ns + timing.release.ns - margin.ns - timing.heartbeat.ns);
+	return span_longer(SECOND, span_shorter(most, left));
 }
 
 static bool watchdog_does_not_fit(const struct config *config, struct evidence *evidence)

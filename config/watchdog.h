@@ -23,5 +23,10 @@
  * is 0. On CODE_INVALID the message says what to change. */
 enum code watchdog_fit(struct timing timing, struct span wanted, struct span *timeout,
                        struct error *error);
+/* Returns the timeout for a role with a stop command, whose own release is that of `timing`.
+ * `wanted` is the key watchdog_timeout, or 0. */
+struct span watchdog_fit_stop(struct timing timing, struct span wanted);
+/* Returns how long before the end of `release` a device with this timeout has to be due. */
+struct span watchdog_margin(struct span release, struct span timeout);
 
 extern const struct rule watchdog_rules[];

@@ -275,6 +275,7 @@ static cJSON *report_files(struct check *check, const struct host *host)
 	(void)cJSON_AddNumberToObject(result, "missing", check->missing);
 	(void)cJSON_AddNumberToObject(result, "warnings", check->warnings);
 	(void)cJSON_AddNullToObject(result, "takeover_ms");
+	(void)cJSON_AddNullToObject(result, "roles");
 	return result;
 }
 

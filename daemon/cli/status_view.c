@@ -608,7 +608,7 @@ static void print_watchdog(const cJSON *watchdog, const struct paint *paint)
 		paint_text(paint, ", %s (%s) with a timeout of %s, %s",
 		           json_string(watchdog, "device", "?"),
 		           json_string(watchdog, "identity", "?"), timeout,
-		           armed ? "armed, fed " : "not armed: no role is owned here");
+		           armed ? "armed, fed " : "not armed: no role here needs it");
 	paint_text(paint, "%s%s\n", armed ? fed : "", armed ? " ago" : "");
 }
 

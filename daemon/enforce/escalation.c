@@ -12,6 +12,7 @@
 #include <time.h>
 #include <uv.h>
 
+#include "config/overlap.h"
 #include "config/print.h"
 #include "daemon/io/log.h"
 #include "daemon/platform/files.h"
@@ -36,6 +37,19 @@ struct instant escalation_due(const struct escalation *escalation, struct span r
 		return INSTANT_NEVER;
 	return instant_later(instant_plus(escalation->lease_end, release),
 	                     instant_plus(escalation->since, span_divided(release, 2)));
+}
+
+/* A host that is late anyway gives a quick stop a chance, which may be all that it takes. */
+struct instant escalation_reset_due(const struct escalation *escalation, struct span release)
+{
+	if (!escalation->is_killing)
+		return INSTANT_NEVER;
+	const struct span margin = overlap_reset_margin(release);
+	const struct instant due =
+	    instant_minus(instant_plus(escalation->lease_end, release), margin);
+	return instant_before(escalation->since, instant_plus(due, margin))
+	           ? due
+	           : instant_plus(escalation->since, margin);
 }
 
 /* A reboot also stops the healthy roles of this host. And if the reboot hangs until the lease

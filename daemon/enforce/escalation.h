@@ -40,6 +40,9 @@ void escalation_update(struct escalation *escalation, struct instant lease_end, 
 /* Returns when to escalate if nothing changes, or INSTANT_NEVER if there is no need. `release` is
  * the release time that was promised with the lease end. */
 struct instant escalation_due(const struct escalation *escalation, struct span release);
+/* Returns when to reboot for a stop command that has not succeeded, so that the host is down before
+ * the release is over; see config/overlap.h. */
+struct instant escalation_reset_due(const struct escalation *escalation, struct span release);
 
 /* A role that cannot be stopped although its lease is renewed: it is out of service and cannot
  * move. */

@@ -13,6 +13,7 @@
 #include "proto/member.h"
 
 struct log;
+struct shared_memory;
 
 /* The lease of each role, indexed like the roles of the configuration. */
 struct leases {
@@ -33,6 +34,7 @@ struct layer_settings {
 	const struct config *config;
 	const struct member *member;
 	const struct leases *leases;
+	struct shared_memory *memory; /* NULL if there is no guard */
 	struct log *log;
 	uv_loop_t *loop;
 	const char *state_dir, *run_dir;
@@ -43,6 +45,8 @@ struct layer_settings {
 	/* reports that a layer that a role requires is missing, or is back */
 	fitness_hook *fitness;
 	void (*watchdog_works)(void *context, bool works);
+	/* reports the release that a role needs on this host; see EVENT_RELEASE */
+	void (*release_needed)(void *context, uint8_t role, struct span release);
 	/* called when the result of gatekeeper_silences may have changed; may be NULL */
 	void (*gate_checked)(void *context);
 

@@ -28,6 +28,7 @@ enum {
 	/* Check interval for a service that its manager may restart. */
 	RETURN_AGAIN_MS = 20,
 	GRACE_MIN_MS = 100,
+	GRACE_MAX_MS = 1000, /* the rest of a long release is for the stop commands */
 	REBOOT_AGAIN_MS = 1000,
 	LOG_AGAIN_MS = 10000,
 	LAST_LINE_MS = 50, /* how long to wait for the log before a reboot */
@@ -175,7 +176,7 @@ static struct instant enforce_services(struct shared_memory *memory, const struc
 		struct error error = {0};
 		const bool is_down = service_try_kill(entry.child.group, mark, &error);
 		log_failure(&entry, &error, round);
-		if (is_down && !was_down && mark.stop_limit.ns == 0)
+		if (is_down && !was_down && mark.stop_limit.ns == 0 && entry.needs_reset == 0)
 			mark_released(memory, i, &entry, round);
 		else if (!is_down && was_down)
 			ledger_revive(memory, i);
@@ -259,59 +260,96 @@ bool guard_misses_stop(const struct shared_memory *memory, struct instant now, s
 		if (instant_before(turned_at, end) && instant_reached(now, end) &&
 		    has_script(memory, atomic_load(&role->id))) {
 			const struct span quarter = {atomic_load(&role->release) / 4};
-			*grace =
-			    quarter.ns > span_ms(GRACE_MIN_MS).ns ? quarter : span_ms(GRACE_MIN_MS);
+			*grace = span_longer(span_ms(GRACE_MIN_MS),
+			                     span_shorter(quarter, span_ms(GRACE_MAX_MS)));
 			return true;
 		}
 	}
 	return false;
 }
 
+/* Returns an entry of the role that may be up, preferably one with needs_reset, or NULL. */
 static const struct ledger_entry *still_up(const struct shared_memory *memory, uint64_t role)
 {
-	for (size_t i = 0; i < LEDGER_ENTRIES; i++)
-		if (atomic_load(&memory->entries[i].state) == LEDGER_UP &&
-		    memory->entries[i].role == role)
-			return &memory->entries[i];
-	return NULL;
+	const struct ledger_entry *found = NULL;
+	for (const struct ledger_entry *entry = memory->entries;
+	     entry < memory->entries + LEDGER_ENTRIES; entry++)
+		if (atomic_load(&entry->state) == LEDGER_UP && entry->role == role &&
+		    (found == NULL || entry->needs_reset > found->needs_reset))
+			found = entry;
+	return found;
 }
 
-static void reboot_host(const struct last_resort *resort, const struct ledger_entry *entry)
+static void reboot_host(const struct last_resort *resort, const struct ledger_entry *entry,
+                        const char *reason)
 {
 	struct error error;
 	char why[REASON_BYTES];
-	(void)snprintf(
-	    why, sizeof why,
-	    "resource %s: still up when other nodes may start it, and the guard could not stop it",
-	    entry->resource);
-	log_event(resort->log, EVENT_ID_GUARD, LEVEL_ERROR, "guard: %s; rebooting this host", why);
+	const char *who = resort->is_worker ? "" : "guard: ";
+	(void)snprintf(why, sizeof why, "resource %.*s: %s", NAME_BYTES - 1, entry->resource,
+	               reason);
+	log_event(resort->log, EVENT_ID_GUARD, LEVEL_ERROR, "%s%s; rebooting this host", who, why);
 	(void)log_flush(resort->log, span_ms(LAST_LINE_MS));
 	if (reboot_reason_and_reboot(resort->path, why, &error) != CODE_OK)
-		log_event(resort->log, EVENT_ID_GUARD, LEVEL_ERROR, "guard: %s; retrying",
+		log_event(resort->log, EVENT_ID_GUARD, LEVEL_ERROR, "%s%s; retrying", who,
 		          error.text);
+}
+
+static bool needs_reset(const struct shared_memory *memory, const struct ledger_entry *entry)
+{
+	return entry != NULL && entry->needs_reset != 0 &&
+	       (atomic_load(&memory->escalates) & ESCALATES_STOPS) != 0;
+}
+
+/* The worker has its own escalation for what is not a stop command. */
+static struct instant reboot_due(const struct last_resort *resort,
+                                 const struct shared_memory *memory, size_t i, bool is_for_stop)
+{
+	const struct span release = {atomic_load(&memory->roles[i].release)};
+	if (is_for_stop)
+		return escalation_reset_due(&resort->roles[i], release);
+	return !resort->is_worker && (atomic_load(&memory->escalates) & ESCALATES_ALWAYS) != 0
+	           ? escalation_due(&resort->roles[i], release)
+	           : INSTANT_NEVER;
 }
 
 struct instant last_resort_update(struct last_resort *resort, const struct shared_memory *memory,
                                   struct instant now)
 {
+	static const char *const reasons[] = {
+	    "still up when other nodes may start it, and the guard could not stop it",
+	    "its lease has expired, its stop has not succeeded, and other nodes will soon start "
+	    "it"};
 	struct instant next = INSTANT_NEVER;
 	for (size_t i = 0; i < ROLES_MAX; i++) {
-		const struct ledger_role *role = &memory->roles[i];
-		const uint64_t id = atomic_load(&role->id);
-		const struct instant lease_end = {atomic_load(&role->lease_end)};
+		const uint64_t id = atomic_load(&memory->roles[i].id);
+		const struct instant lease_end = {atomic_load(&memory->roles[i].lease_end)};
 		/* If the role has no lease, a new worker is still cleaning up what it found. */
 		if (id == 0 || lease_end.ns == INSTANT_PAST.ns)
 			continue;
-		const struct ledger_entry *entry = still_up(memory, id);
+		const struct ledger_entry *entry =
+		    instant_reached(now, lease_end) ? still_up(memory, id) : NULL;
+		const bool is_for_stop = needs_reset(memory, entry);
 		escalation_update(&resort->roles[i], lease_end, entry != NULL, now);
 		struct instant due =
-		    escalation_due(&resort->roles[i], (struct span){atomic_load(&role->release)});
-		due = instant_later(due, resort->again_at);
+		    instant_later(reboot_due(resort, memory, i, is_for_stop), resort->again_at);
 		if (entry != NULL && instant_reached(now, due)) {
-			reboot_host(resort, entry);
+			reboot_host(resort, entry, reasons[is_for_stop]);
 			resort->again_at = due = instant_plus(now, span_ms(REBOOT_AGAIN_MS));
 		}
 		next = instant_earlier(next, due);
 	}
 	return next;
+}
+
+void last_resort_leave(const struct last_resort *resort, const struct shared_memory *memory)
+{
+	struct ledger_entry entry;
+	for (size_t i = 0; i < LEDGER_ENTRIES; i++)
+		if (ledger_read(memory, i, &entry) && needs_reset(memory, &entry)) {
+			reboot_host(resort, &entry,
+			            "its stop has not succeeded, the daemon exits, and other nodes "
+			            "will soon start it");
+			return;
+		}
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the guard does when a lease expires: it brings down what the ledger lists and, with
- * `escalate = reboot`, reboots the host if that fails.
+ * What the guard does when a lease expires: it brings down what the ledger lists, and reboots the
+ * host if that fails for an entry with needs_reset or, with `escalate = reboot`, for any.
  */
 #pragma once
 
@@ -36,12 +36,14 @@ void guard_enforce_late(struct shared_memory *memory, struct network *network, s
                         const struct enforce_filter *filter, struct log *log);
 
 /* Returns whether the worker has not run since the lease of a script, an agent or a service
- * expired. Sets *grace to how long to wait for the worker: a quarter of `release`, but more than a
- * busy host usually delays a process. */
+ * expired. Sets *grace to how long to wait for the worker: a quarter of `release`, but at most
+ * a second, and more than a busy host usually delays a process. */
 bool guard_misses_stop(const struct shared_memory *memory, struct instant now, struct span *grace);
 
-/* The guard's escalation state. Initially all zero, except for the path and the log. */
+/* The escalation state of the guard, or of the worker, which may be without a guard. Initially all
+ * zero, except for the first three fields. */
 struct last_resort {
+	bool is_worker;
 	struct log *log;            /* borrowed; may be NULL */
 	char path[FILE_PATH_BYTES]; /* the file for the reboot reason, from reboot_reason_path */
 	struct escalation roles[ROLES_MAX]; /* indexed like the roles in shared memory */
@@ -51,3 +53,6 @@ struct last_resort {
 /* Reboots this host if that is due; returns when to check again. */
 struct instant last_resort_update(struct last_resort *resort, const struct shared_memory *memory,
                                   struct instant now);
+/* Reboots this host now if an entry with needs_reset may be up, because no process stays behind
+ * that could do so in time. */
+void last_resort_leave(const struct last_resort *resort, const struct shared_memory *memory);

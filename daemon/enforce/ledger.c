@@ -348,6 +348,7 @@ static struct ledger_entry *free_entry(struct shared_memory *memory)
 static void copy_content(struct ledger_entry *to, const struct ledger_entry *from)
 {
 	to->kind = from->kind;
+	to->needs_reset = from->needs_reset;
 	to->role = from->role;
 	memcpy(to->resource, from->resource, sizeof to->resource);
 	to->address = from->address;
@@ -377,6 +378,12 @@ bool ledger_add(struct shared_memory *memory, const struct ledger_entry *entry)
 	if (before != NULL && before != place)
 		atomic_store(&before->state, LEDGER_FREE);
 	return true;
+}
+
+bool ledger_needs_reset(struct shared_memory *memory, const char *resource)
+{
+	const struct ledger_entry *entry = entry_of(memory, LEDGER_SCRIPT, resource);
+	return entry != NULL && entry->needs_reset != 0;
 }
 
 static bool read_in_state(const struct shared_memory *memory, size_t i, enum ledger_state state,

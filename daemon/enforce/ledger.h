@@ -53,7 +53,10 @@ struct ledger_entry {
 	_Atomic uint32_t state; /* enum ledger_state */
 	_Atomic uint32_t uses;  /* counts reuses of this entry, so that readers detect them */
 	uint32_t kind;          /* enum ledger_kind */
-	uint64_t role;          /* the id of the resource's role */
+	/* Not 0 if the host has to be reset rather than leave this up after the release. Like the
+	 * flags of struct shared_memory, this lies in what was padding; see struct kept_role. */
+	uint8_t needs_reset;
+	uint64_t role; /* the id of the resource's role */
 	char resource[NAME_BYTES];
 	struct network_address address;
 	struct child_id child;
@@ -86,6 +89,10 @@ enum worker_task {
 	WORKER_WAS_ASKED_TO_END,
 };
 
+/* The bits of shared_memory.escalates: a reboot for anything that is up after the release, and one
+ * ahead of that for the entries with needs_reset. */
+enum { ESCALATES_ALWAYS = 1, ESCALATES_STOPS = 2 };
+
 struct shared_memory {
 	/* The first five fields are the same in every layout, so that a guard of another version
 	 * finds the worker that an earlier guard left. */
@@ -100,8 +107,9 @@ struct shared_memory {
 	_Atomic int64_t worker_turned_at;
 	_Atomic uint32_t worker_starts; /* workers started since this guard took over the memory */
 	_Atomic int64_t guard_pid;
-	_Atomic bool escalates;      /* the host is rebooted when a release does not succeed */
-	_Atomic uint8_t worker_task; /* enum worker_task */
+	_Atomic uint8_t escalates;       /* for what the host is rebooted; see ESCALATES_ALWAYS */
+	_Atomic uint8_t worker_task;     /* enum worker_task */
+	_Atomic bool has_armed_watchdog; /* the next worker has to feed the device, or disarm it */
 	/* when the guard wakes up at the latest, in ns of the lease clock */
 	_Atomic int64_t guard_recheck_at;
 	_Atomic uint32_t failed_starts; /* consecutive guards whose first worker refused to run */
@@ -183,6 +191,8 @@ void ledger_revive(struct shared_memory *memory, size_t i);
 bool ledger_is_used(const struct shared_memory *memory);
 /* Returns whether the ledger lists anything that may be up and that only its stop command stops. */
 bool ledger_has_scripts(const struct shared_memory *memory);
+/* Returns whether the script, agent or service of this name is listed with needs_reset. */
+bool ledger_needs_reset(struct shared_memory *memory, const char *resource);
 /* Returns whether the guard has brought down an entry of the role since that entry was added. */
 bool ledger_was_released(const struct shared_memory *memory, uint64_t role);
 

@@ -94,15 +94,15 @@ enum code self_fencing_open(struct self_fencing *self_fencing,
 	enum code code;
 
 	self_fencing->settings = *settings;
-	if (memory != NULL)
-		atomic_store(&memory->escalates, settings->config->escalate == ESCALATE_REBOOT);
 	self_fencing->fallback =
 	    fallback_open(settings->config, settings->run_dir,
 	                  memory != NULL ? atomic_load(&memory->guard_pid) : 0);
 	for (enum fallback_layer layer = 0; layer < FALLBACK_LAYERS; layer++)
 		self_fencing->fallback_logged[layer] = FALLBACK_PENDING;
 	watchdog_layer_open(&self_fencing->watchdog, settings);
-	code = escalator_open(&self_fencing->escalator, settings, error);
+	code = slow_stops_open(&self_fencing->slow_stops, settings, &self_fencing->watchdog, error);
+	if (code == CODE_OK)
+		code = escalator_open(&self_fencing->escalator, settings, error);
 	return code == CODE_OK ? gatekeeper_open(&self_fencing->gatekeeper, settings, error) : code;
 }
 
@@ -111,12 +111,14 @@ void self_fencing_update(struct self_fencing *self_fencing)
 	update_memory(self_fencing);
 	update_addresses(self_fencing);
 	watchdog_layer_update(&self_fencing->watchdog);
+	slow_stops_update(&self_fencing->slow_stops);
 	escalator_update(&self_fencing->escalator);
 }
 
 bool self_fencing_allow(const struct self_fencing *self_fencing, uint8_t role)
 {
-	return watchdog_feeder_allows(&self_fencing->watchdog.feeder, role);
+	return watchdog_feeder_allows(&self_fencing->watchdog.feeder, role) &&
+	       slow_stops_allow(&self_fencing->slow_stops, role);
 }
 
 void self_fencing_turn(struct self_fencing *self_fencing)
@@ -149,5 +151,6 @@ void self_fencing_close(struct self_fencing *self_fencing)
 	self_fencing->fallback = NULL;
 	gatekeeper_close(&self_fencing->gatekeeper);
 	escalator_close(&self_fencing->escalator);
+	slow_stops_close(&self_fencing->slow_stops);
 	watchdog_layer_close(&self_fencing->watchdog);
 }

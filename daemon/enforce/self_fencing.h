@@ -9,12 +9,14 @@
  *   guard, ledger     lease end                    removes its addresses
  *                     lease end + 3/4 release      kills its processes
  *   watchdog          lease end + 1/2 release      resets a host that hangs
+ *   slow_stops        lease end + release - 2 s    reboots a host whose stop command is late
  *   address_lifetime  lease end + release          removes its addresses, in the kernel
  *   escalation        lease end + release          reboots a host where something is still up
  *
  * Windows has no gate; see platform/fallback.h.
  *
- * No other node starts the role before lease end + release.
+ * No other node starts the role before lease end + release, where each role has its own release.
+ * With a long one, the watchdog too waits until about 2 s are left.
  *
  * The invariant: after each step of the member, and before any effect of that step is applied,
  * every layer receives every lease end. So nothing is ever up under a lease that a layer does not
@@ -28,6 +30,7 @@
 #include "daemon/enforce/gatekeeper.h"
 #include "daemon/enforce/layer.h"
 #include "daemon/enforce/ledger.h"
+#include "daemon/enforce/slow_stops.h"
 #include "daemon/enforce/watchdog.h"
 #include "proto/base/error.h"
 #include "proto/state/snapshot_state.h"
@@ -37,6 +40,7 @@ struct self_fencing {
 	struct kept kept;             /* scratch space for the member's kept state */
 	struct layer_settings settings;
 	struct watchdog_layer watchdog;
+	struct slow_stops slow_stops;
 	struct escalator escalator;
 	struct gatekeeper gatekeeper;
 	struct gated_roles gated_roles;

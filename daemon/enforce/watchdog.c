@@ -11,6 +11,7 @@
 
 #include "config/print.h"
 #include "config/watchdog.h"
+#include "daemon/enforce/ledger.h"
 #include "daemon/io/log.h"
 #include "daemon/platform/platform.h"
 
@@ -19,6 +20,7 @@ enum {
 	/* More consecutive orders than this would be a bug in the rules. */
 	ORDERS_MAX = 8,
 	SLOW_LOG_EVERY_MS = 60000,
+	DISARMING_TIMEOUT_MS = 30000, /* a timeout that any device accepts */
 };
 
 static void log_message(const struct watchdog_feeder *feeder, enum log_level level,
@@ -41,7 +43,13 @@ static void begin_trouble(struct watchdog_feeder *feeder, const struct error *er
 	if (strcmp(feeder->trouble, error->text) == 0)
 		return;
 	(void)snprintf(feeder->trouble, sizeof feeder->trouble, "%s", error->text);
-	log_message(feeder, feeder->required ? LEVEL_ERROR : LEVEL_WARNING, "watchdog: %s: %s",
+	/* Most hosts have no device, and their operator has not asked for one. */
+	const bool is_usual = feeder->use == USE_WHEN_NEEDED && !feeder->proven;
+	log_message(feeder,
+	            feeder->required ? LEVEL_ERROR
+	            : is_usual       ? LEVEL_INFO
+	                             : LEVEL_WARNING,
+	            "watchdog: %s: %s",
 	            feeder->required ? "required by the configuration, but cannot be used"
 	                             : "not used",
 	            error->text);
@@ -53,13 +61,23 @@ static void end_trouble(struct watchdog_feeder *feeder)
 		log_message(
 		    feeder, LEVEL_INFO,
 		    "watchdog: %s (%s), resets this host %s after it was last fed; armed while "
-		    "this node owns a role",
+		    "this node owns a role%s",
 		    feeder->device.path, feeder->facts.identity,
-		    span_string(feeder->policy.timeout).text);
+		    span_string(feeder->policy.timeout).text,
+		    feeder->use == USE_WHEN_NEEDED ? " that only a stop command ends" : "");
 	else if (feeder->trouble[0] != '\0')
 		log_message(feeder, LEVEL_INFO, "watchdog: %s works again", feeder->device.path);
 	feeder->proven = true;
 	feeder->trouble[0] = '\0';
+}
+
+static void begin_use(struct watchdog_feeder *feeder, struct span timeout)
+{
+	if (feeder->in_use)
+		watchdog_set_timeout(&feeder->policy, timeout);
+	else
+		watchdog_init(&feeder->policy, timeout, true);
+	feeder->in_use = true;
 }
 
 void watchdog_feeder_open(struct watchdog_feeder *feeder,
@@ -76,14 +94,27 @@ void watchdog_feeder_open(struct watchdog_feeder *feeder,
 	for (uint8_t r = 0; r < ROLES_MAX; r++)
 		feeder->ends[r] = INSTANT_PAST;
 	platform_watchdog_init(&feeder->device, settings->device);
-	if (settings->use == USE_OFF)
+	feeder->use = settings->use;
+	/* A device that the new file does not ask for still has to be disarmed. */
+	if (settings->was_left_armed)
+		begin_use(feeder, span_ms(DISARMING_TIMEOUT_MS));
+	if (settings->use == USE_OFF || settings->use == USE_WHEN_NEEDED)
 		return;
 	if (watchdog_fit(settings->timing, settings->timeout, &timeout, &error) != CODE_OK) {
 		begin_trouble(feeder, &error);
 		return;
 	}
-	watchdog_init(&feeder->policy, timeout, true);
-	feeder->in_use = true;
+	feeder->watched = UINT64_MAX;
+	begin_use(feeder, timeout);
+}
+
+void watchdog_feeder_need(struct watchdog_feeder *feeder, uint64_t roles, struct span timeout)
+{
+	if (feeder->use != USE_WHEN_NEEDED)
+		return;
+	feeder->watched = roles;
+	if (roles != 0)
+		begin_use(feeder, timeout);
 }
 
 static bool owns_any(const struct watchdog_feeder *feeder)
@@ -125,15 +156,19 @@ void watchdog_feeder_update(struct watchdog_feeder *feeder, uint8_t role, struct
                             struct span release)
 {
 	const bool owned = feeder->ends[role].ns != INSTANT_PAST.ns;
-	const bool owns = lease_end.ns != INSTANT_PAST.ns;
+	/* A role stays watched until it is down, even if its stop command has left the file. */
+	const bool owns =
+	    lease_end.ns != INSTANT_PAST.ns && (owned || set_has(feeder->watched, role));
 
 	if (!feeder->in_use || (!owned && !owns))
 		return;
 	if (!owns) {
 		feeder->ends[role] = INSTANT_PAST;
 		watchdog_released(&feeder->policy, role);
-	} else if (!owned || gains(feeder, role, lease_end)) {
+	} else if (!owned || gains(feeder, role, lease_end) ||
+	           release.ns != feeder->releases[role].ns) {
 		feeder->ends[role] = lease_end;
+		feeder->releases[role] = release;
 		watchdog_hold(&feeder->policy, role, lease_end, release);
 	}
 }
@@ -147,6 +182,9 @@ static enum code carry_out(struct watchdog_feeder *feeder, enum watchdog_action 
 	case WATCHDOG_ARM:
 		if (!feeder->device.is_open)
 			(void)platform_watchdog_query(feeder->device.path, &feeder->facts, NULL);
+		if (feeder->use == USE_WHEN_NEEDED && feeder->facts.longest.ns > 0)
+			feeder->policy.timeout =
+			    span_shorter(feeder->policy.timeout, feeder->facts.longest);
 		return platform_watchdog_arm(&feeder->device, feeder->policy.timeout, armed, error);
 	case WATCHDOG_PET:
 		return platform_watchdog_pet(&feeder->device, error);
@@ -247,11 +285,14 @@ bool watchdog_feeder_works(const struct watchdog_feeder *feeder)
 	return feeder->proven && feeder->trouble[0] == '\0';
 }
 
+bool watchdog_feeder_covers(const struct watchdog_feeder *feeder, uint8_t role)
+{
+	return feeder->in_use && watchdog_covers(&feeder->policy, role);
+}
+
 bool watchdog_feeder_allows(const struct watchdog_feeder *feeder, uint8_t role)
 {
-	if (!feeder->required)
-		return true;
-	return feeder->in_use && watchdog_covers(&feeder->policy, role);
+	return !feeder->required || watchdog_feeder_covers(feeder, role);
 }
 
 const char *watchdog_feeder_obstacle(const struct watchdog_feeder *feeder)
@@ -328,11 +369,20 @@ static void report_works(struct watchdog_layer *layer)
 	layer->settings.watchdog_works(layer->settings.context, layer->reported_works);
 }
 
+static void turn(struct watchdog_layer *layer)
+{
+	const struct watchdog_feeder *feeder = &layer->feeder;
+
+	watchdog_feeder_turn(&layer->feeder);
+	if (layer->settings.memory != NULL && feeder->proven)
+		atomic_store(&layer->settings.memory->has_armed_watchdog, feeder->device.is_open);
+}
+
 static void wake_up(uv_timer_t *timer)
 {
 	struct watchdog_layer *layer = timer->data;
 
-	watchdog_feeder_turn(&layer->feeder);
+	turn(layer);
 	report_fitness(layer);
 	report_works(layer);
 	schedule(layer);
@@ -347,6 +397,8 @@ void watchdog_layer_open(struct watchdog_layer *layer, const struct layer_settin
 	    .timeout = config->watchdog_timeout,
 	    .timing = config->setup.timing,
 	    .hooks = {.context = settings->log, .log_message = log_line},
+	    .was_left_armed =
+		settings->memory != NULL && atomic_load(&settings->memory->has_armed_watchdog),
 	};
 
 	layer->settings = *settings;
@@ -364,8 +416,13 @@ void watchdog_layer_update(struct watchdog_layer *layer)
 		return; /* the layer is closed, and the loop is ending */
 	for (uint8_t r = 0; r < leases->count; r++)
 		watchdog_feeder_update(&layer->feeder, r, leases->end[r], leases->release[r]);
-	watchdog_feeder_turn(&layer->feeder);
+	turn(layer);
 	schedule(layer);
+}
+
+void watchdog_layer_need(struct watchdog_layer *layer, uint64_t roles, struct span timeout)
+{
+	watchdog_feeder_need(&layer->feeder, roles, timeout);
 }
 
 void watchdog_layer_close(struct watchdog_layer *layer)

@@ -31,18 +31,22 @@ struct watchdog_feeder_settings {
 	struct span timeout; /* the wanted timeout; 0 for the longest that fits the lease */
 	struct timing timing;
 	struct watchdog_feeder_hooks hooks;
+	bool was_left_armed; /* an earlier worker has left the device counting */
 };
 
 struct watchdog_feeder {
 	bool in_use;   /* the watchdog is enabled, and a timeout fits the lease */
 	bool required; /* nothing may be started without a working watchdog */
 	bool proven;   /* the device has worked at least once */
+	enum config_use use;
+	uint64_t watched; /* the roles for which the device is armed, a bit each */
 	struct span heartbeat;
 	struct watchdog_feeder_hooks hooks;
 	struct watchdog policy;
 	struct watchdog_device device;
 	struct watchdog_facts facts;
 	struct instant ends[ROLES_MAX]; /* lease ends as last passed to the rules */
+	struct span releases[ROLES_MAX];
 	uint64_t feedings;
 	struct instant slow_logged_at;
 	char trouble[ERROR_TEXT_BYTES]; /* why the watchdog does not work; empty if it does */
@@ -54,6 +58,10 @@ void watchdog_feeder_open(struct watchdog_feeder *feeder,
 /* Disarms the device if no role is owned. Otherwise the device keeps counting, until the next
  * worker takes it over or it resets this host. Accepts an all-zero feeder. */
 void watchdog_feeder_close(struct watchdog_feeder *feeder);
+
+/* Names the roles with a stop command that killing does not replace, and the timeout that fits all
+ * of them. With `watchdog = when-needed`, the device is armed only for these. */
+void watchdog_feeder_need(struct watchdog_feeder *feeder, uint64_t roles, struct span timeout);
 
 /* Sets the role's lease end and release. A lease end of INSTANT_PAST means that the role is not
  * owned and is fully down. Does not touch the device. */
@@ -68,6 +76,8 @@ struct instant watchdog_feeder_deadline(const struct watchdog_feeder *feeder);
 
 /* Whether the last action on the device succeeded. */
 bool watchdog_feeder_works(const struct watchdog_feeder *feeder);
+/* Whether a hang from now on resets the host in time for the role. */
+bool watchdog_feeder_covers(const struct watchdog_feeder *feeder, uint8_t role);
 /* Whether the watchdog allows the role to start. */
 bool watchdog_feeder_allows(const struct watchdog_feeder *feeder, uint8_t role);
 /* Returns why the watchdog keeps every role from running on this node, or NULL if it does not. */
@@ -88,5 +98,7 @@ void watchdog_layer_open(struct watchdog_layer *layer, const struct layer_settin
 /* Passes the leases to the watchdog. Call this after each step of the member, before the step's
  * effects. May block for milliseconds. */
 void watchdog_layer_update(struct watchdog_layer *layer);
+/* See watchdog_feeder_need. */
+void watchdog_layer_need(struct watchdog_layer *layer, uint64_t roles, struct span timeout);
 /* Closes the watchdog layer. The timer handle is closed in the next turn of the loop. */
 void watchdog_layer_close(struct watchdog_layer *layer);

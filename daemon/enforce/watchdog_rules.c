@@ -8,6 +8,8 @@
 #include <assert.h>
 #include <string.h>
 
+#include "config/watchdog.h"
+
 enum { WARN_PERCENT = 60, NS_PER_MS = 1000000 };
 
 /* Between confirmations, each feeding comes after half of the time left to the limit, until the
@@ -39,12 +41,20 @@ static void recheck(struct watchdog *watchdog)
 		watchdog->arm_at = INSTANT_PAST;
 }
 
+void watchdog_set_timeout(struct watchdog *watchdog, struct span timeout)
+{
+	assert(timeout.ns > 0);
+	watchdog->timeout = timeout;
+	recheck(watchdog);
+}
+
 void watchdog_hold(struct watchdog *watchdog, uint8_t role, struct instant lease_end,
                    struct span release)
 {
 	assert(role < ROLES_MAX);
 	watchdog->owns[role] = true;
-	watchdog->reset_by[role] = instant_plus(lease_end, half(release));
+	watchdog->reset_by[role] = instant_minus(instant_plus(lease_end, release),
+	                                         watchdog_margin(release, watchdog->timeout));
 	recheck(watchdog);
 }
 

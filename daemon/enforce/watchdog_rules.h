@@ -20,7 +20,8 @@
  * further, which leaves it the first half of `release` to bring the roles down and to disarm:
  * a host that is cut off but can still release is not reset.
  *
- * watchdog_fit chooses a timeout that leaves room for all this.
+ * watchdog_fit chooses a timeout that leaves room for all this. A release of more than a few
+ * seconds is there for a stop command, so its margin is less than half; see watchdog_margin.
  *
  * Not covered: a host that is frozen as a whole, with its watchdog, between the
  * reading of the clock and the feeding; watchdog_done reports that.
@@ -65,6 +66,8 @@ struct watchdog {
  * counting, or that the device is untested. If no role is owned, such a device is armed and
  * disarmed at once. */
 void watchdog_init(struct watchdog *watchdog, struct span timeout, bool left_running);
+/* Changes the timeout. A device that is armed with a longer one is armed again. */
+void watchdog_set_timeout(struct watchdog *watchdog, struct span timeout);
 
 /* Records that this node owns the role until `lease_end`, as a majority just confirmed, with the
  * `release` that the confirmed heartbeat declared. Call this before the first start, and after each

@@ -7,6 +7,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "config/config.h"
 #include "daemon/platform/gate.h"
 #include "daemon/platform/network.h"
 #include "proto/base/clock.h"
@@ -102,6 +103,11 @@ struct runner_callbacks {
 	/* Reports a change for the journal; the callback must only record it. May be called from
 	 * anywhere, even from inside a runner_ function. May be NULL. */
 	void (*changed)(void *context, const struct resource_change *change);
+	/* Reports the stop timeout of a script, an agent or a service of the configuration, as
+	 * overlap_stop_time takes it. Returns whether the host has to be reset if that stop is
+	 * late. May be called from inside a runner_ function. May be NULL. */
+	bool (*needs_reset)(void *context, const struct config_resource *resource,
+	                    struct span stop);
 	/* Reports the current processes of the named resource. Returns true if they will be
 	 * silenced when the lease of `role` expires or, for ROLES_MAX, the leases of the roles that
 	 * list the resource. May be called from inside a runner_ function. May be NULL. */

@@ -136,8 +136,9 @@ struct resource {
 	enum stop_mode stop_mode;
 	char stray_problem[DETAIL_BYTES]; /* why the last stop of a stray failed, or "" */
 	bool may_run; /* a stop failed, and nothing has shown since that the resource is down */
-	bool is_stop_final;          /* a stop failed, and cannot be repeated without an operator */
-	struct service_mark mark;    /* identifies a service's stop commands; see child.h */
+	bool is_stop_final;       /* a stop failed, and cannot be repeated without an operator */
+	struct service_mark mark; /* identifies a service's stop commands; see child.h */
+	struct span unit_stop;    /* the stop timeout of a unit that killing does not end, or 0 */
 	struct instant spared_until; /* when script_kill_unit stops delaying a kill; 0 if unset */
 
 	/* The following fields are only for the status. */

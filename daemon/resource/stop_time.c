@@ -6,6 +6,7 @@
 
 #include "config/digest.h"
 #include "config/resource_type.h"
+#include "config/role.h"
 #include "daemon/io/handover.h"
 
 struct saved {
@@ -38,6 +39,16 @@ void stop_time_add(struct stop_time *time, struct handover *record,
 		time->longest = took;
 	handover_save(record, HANDOVER_STOP_TIMES, resource->name, &format,
 	              &(struct saved){digest_stop(resource), *time});
+}
+
+struct timing stop_time_timing(const struct config *config, const struct config_resource *resource)
+{
+	const uint64_t roles = roles_listing(config, (uint8_t)(resource - config->resources));
+	struct span shortest = span_ms(roles != 0 ? TIMING_MAX_MS : 0);
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		if (set_has(roles, r))
+			shortest = span_shorter(shortest, config->setup.roles[r].release);
+	return timing_with_release(config->setup.timing, shortest);
 }
 
 bool stop_time_is_long(const struct stop_time *time, struct timing timing)

@@ -22,6 +22,8 @@ struct stop_time stop_time_find(struct handover *record, const struct config_res
 /* Adds a measurement to `time` and to the record. */
 void stop_time_add(struct stop_time *time, struct handover *record,
                    const struct config_resource *resource, struct span took);
+/* Returns the cluster's timing with the shortest release of the roles that list the resource. */
+struct timing stop_time_timing(const struct config *config, const struct config_resource *resource);
 /* Returns whether `stop` has ever taken more than half of `release`. Such a stop may not finish in
  * time, because a busy or frozen host uses up part of `release` before `stop` begins. */
 bool stop_time_is_long(const struct stop_time *time, struct timing timing);

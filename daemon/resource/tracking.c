@@ -11,6 +11,7 @@
 #include "config/digest.h"
 #include "config/everywhere.h"
 #include "config/text.h"
+#include "daemon/resource/callbacks.h"
 #include "daemon/resource/orphan.h"
 #include "daemon/resource/run_record.h"
 
@@ -83,6 +84,20 @@ void tracking_add_commands(const struct resource *resource, struct run_record *r
 	run_record->peers = config->peers;
 }
 
+/* The file says nothing about an orphan, so its entry stays as it was. */
+static bool needs_reset(const struct resource *resource)
+{
+	const struct resource_context *context = resource->context;
+	const struct config_resource *config = resource->config;
+	if (resource->recorded != NULL || context->hooks == NULL ||
+	    context->hooks->needs_reset == NULL)
+		return ledger_needs_reset(context->memory, config->name);
+	const struct span stop = config->type == RESOURCE_SERVICE
+	                             ? span_longer(resource->unit_stop, resource->mark.stop_limit)
+	                             : resource_times(resource).stop;
+	return context->hooks->needs_reset(context->hooks->context, config, stop);
+}
+
 static enum code enter(const struct resource *resource, const char *what,
                        const struct run_record *run_record, struct error *error)
 {
@@ -93,6 +108,7 @@ static enum code enter(const struct resource *resource, const char *what,
 		return CODE_OK;
 	memset(&entry, 0, sizeof entry);
 	entry.kind = part->kind;
+	entry.needs_reset = part->kind == LEDGER_SCRIPT && needs_reset(resource);
 	entry.role = resource->role_id;
 	memcpy(entry.resource, run_record->resource, sizeof entry.resource);
 	entry.address = run_record->address;

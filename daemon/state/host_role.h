@@ -20,6 +20,7 @@ enum { HOST_ROLE_WHY_BYTES = 160 };
 enum fitness_source {
 	FIT_RESOURCES,
 	FIT_WATCHDOG,
+	FIT_RESET, /* a stop may hang, and the host cannot reset itself */
 	FIT_GATE,
 	FIT_MATCH,
 	FIT_CLOCK,

@@ -87,7 +87,6 @@ static void expect_roles(struct daemon *daemon, uint8_t silent)
 {
 	const struct setup *setup = &daemon->config.setup;
 	const struct instant now = platform_now();
-	const struct span limit = span_plus(setup->timing.release, span_ms(EXPECTED_FOR_MS));
 	struct forecast forecast;
 
 	forecast_begin(&daemon->member, now, &forecast);
@@ -95,6 +94,9 @@ static void expect_roles(struct daemon *daemon, uint8_t silent)
 	for (uint8_t r = 0; r < setup->role_count; r++) {
 		if (forecast.roles[r].next != setup->self || forecast.roles[r].owner == setup->self)
 			continue;
+		const struct span limit =
+		    span_plus(member_release_needed(&daemon->member, r), span_ms(EXPECTED_FOR_MS));
+
 		runner_expect(daemon->runner, r, limit);
 		standby_pause(daemon->standby, instant_plus(now, limit));
 		self_check_pause(&daemon->self_check, instant_plus(now, limit));

@@ -279,6 +279,11 @@ static void watchdog_works(void *context, bool works)
 	events_step(context, (struct event){.kind = EVENT_WATCHDOG, .as.has_watchdog = works});
 }
 
+static void release_needed(void *context, uint8_t role, struct span release)
+{
+	events_step(context, (struct event){.kind = EVENT_RELEASE, .as.release = {role, release}});
+}
+
 void events_gates(void *context)
 {
 	struct self_fencing *layers = &((struct daemon *)context)->self_fencing;
@@ -325,6 +330,7 @@ enum code events_open_self_fencing(struct daemon *daemon, struct error *error)
 	    .config = &daemon->config,
 	    .member = &daemon->member,
 	    .leases = &daemon->leases,
+	    .memory = daemon->self_fencing.memory,
 	    .log = daemon->log,
 	    .loop = &daemon->loop,
 	    .state_dir = daemon->state_dir,
@@ -332,6 +338,7 @@ enum code events_open_self_fencing(struct daemon *daemon, struct error *error)
 	    .context = daemon,
 	    .fitness = events_fitness,
 	    .watchdog_works = watchdog_works,
+	    .release_needed = release_needed,
 	    .gate_checked = events_gates,
 	    .wake_guard = wake_guard,
 	    .limit_addresses = limit_addresses,
@@ -452,6 +459,7 @@ static void arm_deadline(uv_prepare_t *prepare)
 	hosts_turn(&daemon->hosts, platform_now());
 	yield_record_turn(&daemon->yield_record, platform_now());
 	standby_report(daemon->standby);
+	slow_stops_turn(&daemon->self_fencing.slow_stops);
 	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
 		weigh_predictions(daemon, r);
 	effects_send(daemon);
@@ -692,6 +700,12 @@ static bool may_act(void *context, uint8_t role)
 	       unfencer_allows(daemon->unfencer, role);
 }
 
+static bool needs_reset(void *context, const struct config_resource *resource, struct span stop)
+{
+	return slow_stops_learn(&((struct daemon *)context)->self_fencing.slow_stops, resource,
+	                        stop);
+}
+
 static bool silence(void *context, const char *resource, uint8_t role,
                     const struct gate_processes *processes)
 {
@@ -729,6 +743,7 @@ struct runner_callbacks events_runner_hooks(struct daemon *daemon)
 	    .stuck = stuck,
 	    .may_act = may_act,
 	    .changed = changed,
+	    .needs_reset = needs_reset,
 	    .silence = silence,
 	    .network = network_changed,
 	};

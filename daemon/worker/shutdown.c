@@ -16,6 +16,7 @@
 #include "daemon/replica/copies.h"
 #include "daemon/resource/engine/runner.h"
 #include "daemon/standby/standby.h"
+#include "proto/member.h"
 #include "proto/state/event.h"
 
 enum {
@@ -108,17 +109,20 @@ static void ask(struct shutdown *leave)
 
 static void force(struct shutdown *leave)
 {
-	const struct span limit = leave->settings.config->setup.timing.release;
+	struct span longest = leave->settings.config->setup.timing.release;
 
 	leave->stage = LEAVE_FORCED;
 	for (uint8_t r = 0; r < leave->settings.config->setup.role_count; r++) {
+		const struct span limit = member_release_needed(leave->settings.member, r);
+
 		if (!leave->settings.roles[r].active)
 			continue;
+		longest = span_longer(longest, limit);
 		log_write(leave->settings.log, LEVEL_WARNING, "%s: forcing release",
 		          leave->settings.config->setup.roles[r].name);
 		leave->settings.hooks.force(leave->settings.hooks.context, r, limit);
 	}
-	set_limit(leave, span_plus(limit, span_ms(GRACE_MS)));
+	set_limit(leave, span_plus(longest, span_ms(GRACE_MS)));
 }
 
 /* Stops the resources that run everywhere, unless another worker follows; see runner_leave. */

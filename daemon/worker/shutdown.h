@@ -20,6 +20,7 @@ struct copies;
 struct event;
 struct host_role;
 struct log;
+struct member;
 struct runner;
 struct standby;
 struct states;
@@ -37,7 +38,8 @@ struct shutdown_hooks {
 };
 
 struct shutdown_settings {
-	const struct config *config;    /* borrowed until shutdown_close, like all these pointers */
+	const struct config *config; /* borrowed until shutdown_close, like all these pointers */
+	const struct member *member;
 	const struct host_role *roles;  /* indexed like the configuration's roles */
 	struct runner *const *runner;   /* *runner is set before the event loop runs */
 	struct standby *const *standby; /* *standby is set before the loop runs, or stays NULL */

@@ -181,6 +181,7 @@ static enum code open_shutdown(struct daemon *daemon, struct error *error)
 {
 	const struct shutdown_settings settings = {
 	    .config = &daemon->config,
+	    .member = &daemon->member,
 	    .runner = &daemon->runner,
 	    .standby = &daemon->standby,
 	    .states = &daemon->states,

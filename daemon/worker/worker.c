@@ -433,6 +433,7 @@ bool daemon_run(struct daemon *daemon)
 	handover_clear(daemon->handover, HANDOVER_OBSERVATIONS);
 	events_resume_maintenance(daemon);
 	events_gates(daemon);
+	slow_stops_turn(&daemon->self_fencing.slow_stops);
 	begin_heartbeats(daemon);
 	guard_link_ready(&daemon->guard_link);
 	if (hands_over)

@@ -39,7 +39,7 @@ if host_machine.system() == 'linux' and unit_directory != 'no'
     install_dir: get_option('prefix') / 'lib/tmpfiles.d')
   install_data('drop-ins/clusters.conf', 'drop-ins/container.conf', 'drop-ins/credential.conf',
     'drop-ins/directory.conf',
-    'drop-ins/latency.conf', 'drop-ins/ocf.conf', 'drop-ins/operators.conf', 'drop-ins/reboot.conf',
+    'drop-ins/latency.conf', 'drop-ins/ocf.conf', 'drop-ins/operators.conf',
     'drop-ins/services.conf', 'drop-ins/watchdog.conf', 'drop-ins/witness.conf',
     install_dir: get_option('datadir') / 'failoverd/drop-ins')
   install_emptydir('/etc/failoverd')

@@ -6,7 +6,7 @@ usage: check.py FAILOVERD DESCRIBE
 
 Each directory here has files that one release wrote, and in facts/ what they meant to it and what
 it offered, one fact a line. This finds the facts again with the present code. There may be more,
-but none may be missing.
+but none may be missing, except for those in changed.txt.
 """
 
 import gzip
@@ -43,6 +43,7 @@ UNITS = {
     "T": 2**40,
 }
 SHOWN = 10
+CHANGED = set((HERE / "changed.txt").read_text(encoding="utf-8").splitlines())
 
 
 def run(*command):
@@ -274,7 +275,8 @@ def check(failoverd, describe, release):
         for file in sorted((release / "facts").iterdir()):
             if file.stem == "ledger" and not CAN_READ_MEMORY:
                 continue
-            promised = file.read_text(encoding="utf-8").splitlines()
+            lines = file.read_text(encoding="utf-8").splitlines()
+            promised = [line for line in lines if line not in CHANGED]
             lost = list(missing(promised, set(facts.of(file.stem))))
             for fact in lost[:SHOWN]:
                 print(f"{file.relative_to(HERE)}: no longer true: {fact}")

@@ -1,60 +1,94 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Which resources may still run when another node starts them, and which `release` prevents that.
+ * Which release a role gets for its stop commands, and for which of them the host resets itself.
  */
 #include "config/overlap.h"
 
 #include <check.h>
-#include <string.h>
 
 #include "tests/suite.h"
 
 static const struct example {
 	enum resource_type type;
-	uint8_t nodes;
-	int64_t release_ms, stop_timeout_ms, unit_stop_ms;
-	const char *text; /* a part of the sentence; NULL: there is no overlap */
+	int64_t stop_timeout_ms, learned_ms;
+	int64_t release_ms; /* 0: the cluster's, and no reset */
 } examples[] = {
-    {RESOURCE_SCRIPT, 2, 500, 30000, 0,
-     "web may run twice in a partition, as only a stop command ends resource app: set fence, "
-     "watchdog = required, release = 40s, accept_overlap or kill_suffices"},
-    {RESOURCE_SCRIPT, 2, 40000, 30000, 0, NULL},
-    {RESOURCE_SCRIPT, 1, 500, 30000, 0, NULL},
-    {RESOURCE_SCRIPT, 2, 199, 100, 0, "release = 200ms"}, /* the guard needs 100 ms */
-    {RESOURCE_OCF, 2, 600000, 0, 0, "stop_timeout and release"},
-    {RESOURCE_SERVICE, 2, 500, 30000, 0, NULL},
-    {RESOURCE_SERVICE, 2, 500, 0, 90000, "release = 2m"},
-    {RESOURCE_SERVICE, 2, 500, 3000, 90000, "release = 4s"},
-    {RESOURCE_SERVICE, 2, 500, 0, 3600000, "stop_timeout and release"},
-    {RESOURCE_PROCESS, 2, 500, 30000, 0, NULL},
-    {RESOURCE_VIP, 2, 500, 5000, 0, NULL},
+    {RESOURCE_SCRIPT, 30000, 0, 33000},
+    {RESOURCE_SCRIPT, 100, 0, 3100},
+    {RESOURCE_OCF, 0, 40000, 43000},
+    {RESOURCE_OCF, 10000, 40000, 13000},
+    {RESOURCE_SERVICE, 30000, 0, 0}, /* killing ends this unit */
+    {RESOURCE_SERVICE, 0, 20000, 23000},
+    {RESOURCE_SERVICE, 3000, 90000, 6000},
+    {RESOURCE_SERVICE, 0, 3600000, 93000},
+    {RESOURCE_PROCESS, 30000, 0, 0},
+    {RESOURCE_VIP, 5000, 0, 0},
 };
 
-START_TEST(a_stop_command_has_to_fit_into_release)
+static struct config *with_resource(const struct example *example)
 {
 	static struct config config;
-	const struct example *example = &examples[_i];
-	char text[OVERLAP_TEXT_BYTES] = "";
-	config.setup.role_count = config.resource_count = config.roles[0].resource_count = 1;
-	config.setup.roles[0] = (struct setup_role){.name = "web", .node_count = example->nodes};
-	config.setup.timing.release = span_ms(example->release_ms);
+	config = (struct config){.resource_count = 1, .roles[0].resource_count = 1};
+	config.setup.role_count = 1;
+	config.setup.roles[0] = (struct setup_role){.name = "web", .node_count = 2};
+	config.setup.timing.release = span_ms(500);
 	config.resources[0] =
 	    (struct config_resource){.name = "app",
 	                             .type = example->type,
 	                             .stop_timeout = span_ms(example->stop_timeout_ms)};
-	const bool is_found =
-	    overlap_find(&config, config.resources, span_ms(example->unit_stop_ms), text);
-	ck_assert_int_eq(is_found, example->text != NULL);
-	ck_assert_msg(!is_found || strstr(text, example->text) != NULL, "%s", text);
+	return &config;
+}
+
+START_TEST(the_release_covers_a_stop_that_killing_does_not_replace)
+{
+	const struct example *example = &examples[_i];
+	const struct span learned = span_ms(example->learned_ms);
+	const struct role_release found = overlap_release(with_resource(example), 0, &learned);
+	ck_assert_int_eq(found.release.ns, span_ms(example->release_ms).ns);
+	ck_assert_int_eq(found.slowest != NULL, example->release_ms > 0);
+}
+END_TEST
+
+START_TEST(each_way_out_ends_both_the_wait_and_the_reset)
+{
+	enum { RESOURCE, CLUSTER, KILL, FENCE, ONE_NODE, EVERYWHERE, WAYS };
+	for (int way = 0; way < WAYS; way++) {
+		struct config *config = with_resource(examples);
+		config->resources[0].accepts_overlap = way == RESOURCE;
+		config->accepts_overlap = way == CLUSTER;
+		config->resources[0].kill_suffices = way == KILL ? KILL_SUFFICES : KILL_AUTO;
+		config->setup.roles[0].fences = way == FENCE;
+		config->setup.roles[0].node_count = way == ONE_NODE ? 1 : 2;
+		config->resources[0].everywhere = way == EVERYWHERE;
+		const struct role_release found = overlap_release(config, 0, NULL);
+		ck_assert_msg(found.release.ns == 0 && found.slowest == NULL, "way %d", way);
+	}
+}
+END_TEST
+
+START_TEST(a_shorter_release_or_a_required_watchdog_still_resets_the_host)
+{
+	struct config *config = with_resource(examples);
+	config->roles[0].release = span_ms(10000);
+	ck_assert_int_eq(overlap_release(config, 0, NULL).release.ns, span_ms(10000).ns);
+	ck_assert_ptr_nonnull(overlap_release(config, 0, NULL).slowest);
+	config->roles[0].release = (struct span){0};
+	config->watchdog = USE_REQUIRED;
+	ck_assert_int_eq(overlap_release(config, 0, NULL).release.ns, 0);
+	ck_assert_ptr_nonnull(overlap_release(config, 0, NULL).slowest);
 }
 END_TEST
 
 int main(void)
 {
-	const TTest *const tests[SUITE_TESTS_MAX] = {0};
+	const TTest *const tests[SUITE_TESTS_MAX] = {
+	    each_way_out_ends_both_the_wait_and_the_reset,
+	    a_shorter_release_or_a_required_watchdog_still_resets_the_host,
+	};
 	const struct suite suite = {
 	    .name = "overlap",
-	    .loops = {{a_stop_command_has_to_fit_into_release, sizeof examples / sizeof *examples}},
+	    .loops = {{the_release_covers_a_stop_that_killing_does_not_replace,
+	               sizeof examples / sizeof *examples}},
 	};
 	return suite_run(&suite, tests);
 }

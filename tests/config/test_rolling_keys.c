@@ -115,6 +115,7 @@ static const struct edit {
     {SECTION_ROLE, "resources", "ip, app, job", "ip, job, app", DEFINITION},
     {SECTION_ROLE, "failback", "[role ledger]", "[role ledger]\nfailback = 1m", DEFINITION},
     {SECTION_ROLE, "no_quorum", "[role ledger]", "[role ledger]\nno_quorum = hold", DEFINITION},
+    {SECTION_ROLE, "release", "[role ledger]", "[role ledger]\nrelease = 20s", DEFINITION},
     {SECTION_ROLE, "release_mode", "[role front]", "[role front]\nrelease_mode = gate", DEFINITION},
     {SECTION_ROLE, "failback_between", "[role ledger]",
      "[role ledger]\nfailback_between = 02:00-04:00", DEFINITION},

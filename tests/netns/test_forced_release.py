@@ -47,15 +47,16 @@ PATIENCE = 60
 class Ledger:
     """The service of each node, and the cluster that runs it."""
 
-    def __init__(self, make, directory, timing="lan"):
+    def __init__(self, make, directory, timing="lan", stop_timeout="30s", others=(), **keys):
         self.directory = directory
         shutil.copy("/bin/sleep", directory / "ledgerd")
         commands = {
             name: f"/bin/sh -c 'cd {directory}/$(uname -n) || exit 1; {text}'"
             for name, text in (("start", START), ("stop", STOP), ("status", STATUS))
         }
-        app = {"type": "script", "status_timeout": "10s", "stop_timeout": "30s", **commands}
-        self.cluster = make(timing=timing, roles=[Role("web", resources={"app": app})])
+        app = {"type": "script", "status_timeout": "10s", "stop_timeout": stop_timeout, **commands}
+        roles = [Role("web", resources={"app": app}), *others]
+        self.cluster = make(timing=timing, roles=roles, **keys)
         self.supervisors = {name: self._supervise(name) for name in self.cluster.nodes}
         self.cluster.boot()
 

@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A role with a resource that only its stop command ends is degraded until it has a remedy."""
+"""Under the packaged unit and default settings, a unit that only its stop command ends never runs
+twice. A reboot in a container ends that container, and nothing else."""
+
+import json
 
 import pytest
 
@@ -8,21 +11,16 @@ from lab import Role
 from nodes import PATIENCE, UnitCluster, make_base
 from nodes.base import write
 
-FILE = "/etc/failoverd/failoverd.ini"
 UNIT = """[Service]
 ExecStartPre=/bin/touch /run/work
 ExecStart=/bin/sleep infinity
-ExecStop=/bin/sh -c 'sleep 8; rm /run/work'
+ExecStop=/bin/sh -c 'test -e /run/stuck && exit 1; sleep 6; rm /run/work'
 TimeoutStopSec=9
 """
 RESOURCES = {
     "guest": {"type": "service", "unit": "guest"},
-    "disk": {"type": "script", "start": "/bin/true", "stop": "/bin/true", "stop_timeout": "9s"},
+    "disk": {"type": "script", "start": "/bin/true", "stop": "/bin/true", "stop_timeout": "2s"},
 }
-RISK = (
-    "vm may run twice in a partition, as only a stop command ends resource {}: set fence, "
-    "watchdog = required, release = 12s, accept_overlap or kill_suffices"
-)
 FENCES = "[fence alpha]\nagent = /bin/true\n[fence beta]\nagent = /bin/true\n"
 
 
@@ -41,77 +39,53 @@ def cluster(product):
         yield cluster.boot()
 
 
-def named_in(text):
-    return {name for name in RESOURCES if RISK.format(name) in " ".join(text.split())}
+def works(cluster, node):
+    return cluster.containers[node].run("test", "-e", "/run/work")[0] == 0
 
 
-def wait_named(cluster, names):
-    def is_shown(member):
-        code, out, _ = cluster.command(member, "status")
-        return code == (6 if names else 0) and named_in(out) == names
-
-    cluster.wait_for(lambda: all(map(is_shown, cluster.members)), f"all members name {names}", 30)
-
-
-def deploy(cluster, text):
-    cluster.started_with.add(text)
-    for member in cluster.members:
-        cluster.containers[member].must("tee", FILE, text=text)
-        cluster.must(member, "reload")
-
-
-def test_every_member_names_the_risk_and_its_remedies(cluster):
-    """Fault 44: a stop that takes longer than `release`."""
-    wait_named(cluster, {"guest", "disk"})
-    cluster.must("alpha", "reload")
-    assert named_in(cluster.command("alpha", "status")[1]) == {"guest", "disk"}
-
-
+@pytest.mark.keys(cluster="accept_overlap", role="release", resource="accept_overlap kill_suffices")
 @pytest.mark.parametrize(
-    "section, lines, names",
+    "section, lines, release_ms",
     [
-        ("[cluster]", "release = 11s", {"guest", "disk"}),
-        ("[cluster]", "release = 12s", set()),
-        ("[cluster]", "watchdog = auto", {"guest", "disk"}),
-        ("[cluster]", "watchdog = required", set()),
-        ("[role vm]", "fence = on-proof", {"guest", "disk"}),
-        ("[role vm]", "fence = before-takeover", set()),
-        ("[resource guest]", "kill_suffices = yes", {"disk"}),
-        ("[resource guest]", "everywhere = yes", {"disk"}),
-        ("[resource disk]", "accept_overlap = yes", {"guest"}),
+        ("[cluster]", "", 12000),
+        ("[cluster]", "watchdog = required", 500),
+        ("[role vm]", "release = 20s", 20000),
+        ("[role vm]", "fence = on-proof", 12000),
+        ("[role vm]", "fence = before-takeover", 500),
+        ("[resource guest]", "stop_timeout = 4s", 7000),
+        ("[resource guest]", "kill_suffices = yes", 5000),
+        ("[resource guest]", "accept_overlap = yes", 5000),
     ],
 )
-def test_check_warns_until_there_is_a_remedy(cluster, section, lines, names):
+def test_check_tells_the_release_of_the_role(cluster, section, lines, release_ms):
     text = cluster.configuration.replace(section, f"{section}\n{lines}")
     other = "/etc/failoverd/other.ini"
     cluster.containers["beta"].must("tee", other, text=text + FENCES * ("fence" in lines))
-    _, out, err = cluster.command("beta", "check", "--config", other)
-    assert "guest service:" in out, err
-    assert named_in(out) == names and out.count(" overlap: ") == len(names)
+    _, out, err = cluster.command("beta", "check", "--json", "--config", other)
+    assert json.loads(out)["roles"][0]["release_ms"] == release_ms, err
 
 
-@pytest.mark.keys(cluster="accept_overlap", resource="accept_overlap kill_suffices")
-def test_one_key_makes_the_cluster_healthy(cluster):
-    text = cluster.configuration
-    deploy(cluster, text.replace("accept_overlap = no", "accept_overlap = yes"))
-    wait_named(cluster, set())
-    text = text.replace("[resource disk]", "[resource disk]\naccept_overlap = yes")
-    deploy(cluster, text)
-    wait_named(cluster, {"guest"})
-    deploy(cluster, text.replace("[resource guest]", "[resource guest]\nkill_suffices = yes"))
-    wait_named(cluster, set())
-    cluster.systemctl("alpha", "kill", "-s", "KILL", "guest")
-    cluster.wait_for(lambda: cluster.status("alpha").restarts("guest") == 1, "a restart in place")
-    wait_named(cluster, set())
+def test_the_cluster_is_healthy_without_a_key(cluster):
+    cluster.must("alpha", "status", "--wait")
+    assert "this host is reset by a reboot" in cluster.command("beta", "check")[1]
 
 
-def test_a_promise_that_covers_the_stop_rules_the_overlap_out(cluster):
-    def works(node):
-        return cluster.containers[node].run("test", "-e", "/run/work")[0] == 0
-
-    deploy(cluster, cluster.configuration.replace("[cluster]", "[cluster]\nrelease = 12s"))
-    wait_named(cluster, set())
-    assert works("alpha")
+def test_the_takeover_waits_for_the_stop_command_of_a_unit(cluster):
+    """Fault 44: a stop that takes longer than the cluster's `release`."""
+    assert works(cluster, "alpha")
     cluster.isolate("alpha")
-    cluster.wait_for(lambda: works("beta"), "beta takes over", PATIENCE)
-    assert not works("alpha")
+    cluster.wait_for(lambda: works(cluster, "beta"), "beta takes over", PATIENCE)
+    assert not works(cluster, "alpha")
+    cluster.heal()
+    cluster.settle()
+
+
+def test_a_host_whose_unit_fails_to_stop_resets_itself(cluster):
+    owner = cluster.wait_up("vm")
+    (other,) = set(cluster.nodes) - {owner}
+    cluster.containers[owner].must("touch", "/run/stuck")
+    cluster.members[owner].daemon.is_expected_to_end = True
+    cluster.isolate(owner)
+    cluster.wait_for(lambda: works(cluster, other), "the other node takes over", PATIENCE)
+    assert not cluster.containers[owner].is_running()
+    cluster.power_off(owner)

@@ -87,19 +87,11 @@ cJSON *check_host(struct check *check, const struct config *config, unsigned war
 		if (checks[i].when != (check->guard != 0 ? WITHOUT_DAEMON : WITH_DAEMON))
 			checks[i].run(check);
 	}
-	const struct span distance = check_distance(check);
-	const struct span election = span_plus(setup->timing.heartbeat, distance);
-	const struct span takeover = setup->is_pair
-	                                 ? setup_pair_takeover(setup)
-	                                 : span_plus(timing_promise(setup->timing), election);
-
 	(void)cJSON_AddNumberToObject(result, "missing", check->missing);
 	(void)cJSON_AddNumberToObject(result, "warnings", check->warnings);
-	(void)cJSON_AddNumberToObject(result, "takeover_ms", (double)takeover.ns / 1e6);
-	if (check->format == CHECK_TEXT) {
-		check_print_bound(setup, distance);
+	check_takeover(check, result);
+	if (check->format == CHECK_TEXT)
 		(void)printf("\n%u missing, %u warning%s\n", check->missing, check->warnings,
 		             plural(check->warnings));
-	}
 	return result;
 }

@@ -71,9 +71,13 @@ bool check_is_file_in_use(const struct check *check);
 /* --- timing.c */
 
 void check_short_lease(struct check *check);
-/* Returns the time that the measured round trips add to a takeover, or 0 if no daemon runs. */
-struct span check_distance(const struct check *check);
-void check_print_bound(const struct setup *setup, struct span distance);
+
+/* --- takeover.c */
+
+/* Checks that this host can reset itself if only its stop command ends the resource. */
+void check_overlap(struct check *check, const struct config_resource *resource);
+/* Adds the takeover times to the result, and prints them in text format. */
+void check_takeover(const struct check *check, cJSON *result);
 
 /* --- fencing.c */
 
@@ -118,8 +122,8 @@ bool check_services(struct check *check, const struct config_resource *resource)
 void check_unit_of(struct check *check, const struct config_resource *resource, const char *unit);
 /* Warns if the program in the resource's `start` command is already running. */
 void check_running(struct check *check, const struct config_resource *resource);
-/* Warns if the resource may still run when another node starts it; see config/overlap.h. */
-void check_overlap(struct check *check, const struct config_resource *resource);
+/* Returns the stop timeout of the resource's unit if killing does not end that, and otherwise 0. */
+struct span check_unit_stop(const struct config_resource *resource);
 /* Checks that the resource can stop within the `release` time. */
 void check_stop_time(struct check *check, const struct config_resource *resource);
 /* Checks that the daemon's unit allows for all stops of the role, one after the other. */

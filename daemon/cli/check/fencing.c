@@ -86,6 +86,12 @@ static enum code probe_watchdog(const struct config *config, bool daemon_runs, s
 		    "off: no watchdog resets this host if its kernel hangs while it owns a role");
 		return CODE_OK;
 	}
+	if (config->watchdog == USE_WHEN_NEEDED) {
+		code = platform_watchdog_query(config->watchdog_device, &facts, NULL);
+		return error_set(text, CODE_OK, "%s%s", code == CODE_OK ? facts.identity : "none",
+		                 code == CODE_OK ? ", only for roles that a stop command must end"
+		                                 : "; if a stop command is late, a reboot is used");
+	}
 	code = watchdog_fit(config->setup.timing, config->watchdog_timeout, &timeout, text);
 	if (code == CODE_OK)
 		code = platform_watchdog_query(config->watchdog_device, &facts, text);

@@ -39,6 +39,7 @@ struct check {
 	const struct config_resource *resource;
 	cJSON *rows; /* borrowed from the result */
 	unsigned missing, warnings;
+	struct span stops[CONFIG_RESOURCES_MAX]; /* what this host knows; see overlap_stop_time */
 };
 
 /* The subject of a row: "FIRST SECOND". */

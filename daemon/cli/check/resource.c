@@ -320,6 +320,8 @@ static void check_ocf(struct check *check, const struct config_resource *resourc
 	check_assembly(&agent);
 	check_agent_unit(&agent);
 	check_metadata(&agent);
+	check->stops[resource - check->config->resources] =
+	    times_of(resource, &agent.metadata.advised).stop;
 	show_times(&agent);
 	check_validation(&agent);
 }
@@ -536,6 +538,8 @@ static void check_resource(struct check *check, const struct config_resource *re
 	check->resource = resource->type != RESOURCE_VIP ? resource : NULL;
 	if (by_type[resource->type] != NULL)
 		by_type[resource->type](check, resource);
+	if (resource->type == RESOURCE_SERVICE)
+		check->stops[resource - check->config->resources] = check_unit_stop(resource);
 	check_overlap(check, resource);
 	check_secret_files(check, resource->name, &resource->secret_files);
 	/* A MISSING row about probes with a weight does not keep the resource from starting, since

@@ -586,13 +586,14 @@ static struct stop_time measured_stop_time(const struct check *check,
 
 void check_stop_time(struct check *check, const struct config_resource *resource)
 {
-	const struct timing timing = check->config->setup.timing;
+	const struct timing timing = stop_time_timing(check->config, resource);
 	const struct stop_time time = measured_stop_time(check, resource);
 	const struct check_name row = check_name(resource->name, "stop time");
 	char longest[SPAN_TEXT_BYTES], release[SPAN_TEXT_BYTES];
 
-	if (resource->everywhere)
-		return; /* no other node waits for this resource to stop */
+	/* No other node waits for the first kind, and check_overlap has the second. */
+	if (resource->everywhere || overlap_matters_anywhere(check->config, resource))
+		return;
 	span_text(timing.release, release);
 	span_text(span_ms(time.longest.ns / 1000000 + 1), longest);
 	if (!time.is_known)
@@ -611,18 +612,13 @@ void check_stop_time(struct check *check, const struct config_resource *resource
 		         longest, release);
 }
 
-void check_overlap(struct check *check, const struct config_resource *resource)
+struct span check_unit_stop(const struct config_resource *resource)
 {
-	char text[OVERLAP_TEXT_BYTES];
 	struct service_view view;
-	struct span unit_stop = {0};
 
-	if (check->is_periodic) /* `status` reports overlaps itself */
-		return;
-	if (resource->unit[0] != '\0' && look_up_unit(resource->unit, &view))
-		unit_stop = service_stop_limit(&view, resource->kill_suffices);
-	if (overlap_find(check->config, resource, unit_stop, text))
-		check_warning(check, check_name(resource->name, "overlap").text, "%s", text);
+	return look_up_unit(resource->unit, &view)
+	           ? service_stop_limit(&view, resource->kill_suffices)
+	           : (struct span){0};
 }
 
 void check_followed_service(struct check *check, const struct config_resource *config)

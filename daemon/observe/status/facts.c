@@ -62,7 +62,8 @@ static void add_layers(cJSON *json, const struct status_sources *from)
 	    {"gate", layers->gatekeeper.gate != NULL},
 	    {"filter", fallback_state(layers->fallback, FALLBACK_FILTER, NULL) == FALLBACK_ACTIVE},
 	    {"lifetime", self_fencing_has_lifetime(layers)},
-	    {"watchdog", layers->watchdog.feeder.in_use},
+	    {"watchdog",
+	     layers->watchdog.feeder.in_use && layers->watchdog.feeder.trouble[0] == '\0'},
 	};
 
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++)
@@ -118,12 +119,14 @@ static void add_roles(cJSON *json, const struct status_sources *from)
 	/* As in `check`, the election includes the ordering of candidates and two round trips. */
 	const struct span election =
 	    span_plus(setup->timing.heartbeat, pace_distance(from->member, from->member->now));
-	const struct span usual = span_plus(timing_promise(setup->timing), election);
 	const struct span gated = span_plus(setup_gated_promise(setup), election);
 	cJSON *list = cJSON_AddArrayToObject(json, "roles");
 
 	for (uint8_t r = 0; r < setup->role_count; r++) {
 		const struct setup_role *role = &setup->roles[r];
+		const struct timing own =
+		    timing_with_release(setup->timing, member_release_needed(from->member, r));
+		const struct span usual = span_plus(timing_promise(own), election);
 		struct span fencing = {0};
 		cJSON *item = cJSON_CreateObject();
 

@@ -7,7 +7,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "config/overlap.h"
 #include "daemon/base/endpoint.h"
 #include "daemon/base/json.h"
 #include "daemon/observe/status/sections.h"
@@ -199,30 +198,16 @@ static void add_store(cJSON *problems, const struct member *member, struct insta
 		              setup->members[witness].name, setup->members[setup->self].name);
 }
 
-static void add_overlap(cJSON *risks, const struct config *config, uint8_t index,
-                        struct span unit_stop)
+/* A role that is not up yet is refused instead, which shows among its obstacles. */
+static void add_overlaps(cJSON *risks, const struct status_sources *from)
 {
-	char text[OVERLAP_TEXT_BYTES];
+	char why[SLOW_STOPS_WHY_BYTES];
 
-	if (overlap_find(config, &config->resources[index], unit_stop, text))
-		json_sentence(risks, "%s", text);
-}
-
-/* Only the owner knows whether a unit needs its stop command. The ledger has that for the guard. */
-static void add_unit_overlaps(cJSON *risks, const struct status_sources *from)
-{
-	const struct shared_memory *memory = from->self_fencing->memory;
-	struct ledger_entry entry;
-
-	for (uint8_t i = 0; memory != NULL && i < from->config->resource_count; i++) {
-		const struct config_resource *resource = &from->config->resources[i];
-
-		for (size_t e = 0; resource->type == RESOURCE_SERVICE && e < LEDGER_ENTRIES; e++)
-			if (ledger_read(memory, e, &entry) && entry.kind == LEDGER_SCRIPT &&
-			    strcmp(entry.resource, resource->name) == 0)
-				add_overlap(risks, from->config, i,
-				            service_mark_of(&entry.child).stop_limit);
-	}
+	for (uint8_t r = 0; r < from->config->setup.role_count; r++)
+		if (from->member->roles[r].phase == PHASE_UP &&
+		    !slow_stops_can_reset(&from->self_fencing->slow_stops, r, why))
+			json_sentence(risks, "%s may run twice: %s",
+			              from->config->setup.roles[r].name, why);
 }
 
 /* Adds the faults that this member observes. Uses only the lists `problems`, `risks` and
@@ -257,7 +242,7 @@ static void add_own(const struct status_health *health, const struct status_sour
 		json_sentence(health->risks,
 		              "the journal cannot be written: check the free space in %s",
 		              from->state_dir);
-	add_unit_overlaps(health->risks, from);
+	add_overlaps(health->risks, from);
 }
 
 static void add_reported(const struct status_health *health, const struct status_sources *from,
@@ -296,9 +281,6 @@ void status_faults(const struct status_health *health, const struct status_sourc
 	add_own(health, from, now);
 	for (uint8_t i = 0; i < from->config->setup.member_count; i++)
 		add_reported(health, from, i, now);
-	/* Every member can judge scripts and agents by its own configuration. */
-	for (uint8_t i = 0; i < from->config->resource_count; i++)
-		add_overlap(health->risks, from->config, i, (struct span){0});
 }
 
 static uint8_t count_of(const cJSON *list)

@@ -5,6 +5,7 @@
  */
 #include <stdio.h>
 
+#include "config/overlap.h"
 #include "config/resource_type.h"
 #include "config/text.h"
 #include "daemon/base/json.h"
@@ -74,7 +75,9 @@ static void warn_of_resource(cJSON *warnings, const struct status_sources *from,
 	struct resource_view view;
 
 	runner_view(from->runner, resource, &view);
-	warn_of_stop_time(warnings, config, &view.stop_time, from->config->setup.timing);
+	if (!overlap_matters_anywhere(from->config, config))
+		warn_of_stop_time(warnings, config, &view.stop_time,
+		                  stop_time_timing(from->config, config));
 }
 
 static void add_resource(cJSON *list, const struct status_sources *from, uint8_t role,

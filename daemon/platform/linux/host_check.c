@@ -54,13 +54,20 @@ static bool has_fixed_groups(int64_t pid)
 	return is_read && strncmp(word, "deny", 4) == 0;
 }
 
+/* The kernel tests the right before the magic numbers, so a call without them resets nothing. */
+static bool reaches_reboot(void)
+{
+	return syscall(SYS_reboot, 0, 0, 0, NULL) != 0 && errno == EINVAL;
+}
+
 enum code platform_check_right(int64_t pid, enum right right, struct error *error)
 {
 	if (pid < 0)
 		return error_set(error, CODE_SYSTEM,
 		                 "the daemon's process is not visible from this PID namespace, so "
 		                 "its capabilities are unknown");
-	if (pid == 0)
+	const bool is_self = pid == 0;
+	if (is_self)
 		pid = starter_pid();
 	struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3,
 	                                          .pid = (int)pid};
@@ -76,6 +83,9 @@ enum code platform_check_right(int64_t pid, enum right right, struct error *erro
 		return error_set(
 		    error, CODE_DENIED,
 		    "the daemon cannot switch users: its user namespace has no other users");
+	if (list[0] == '\0' && right == RIGHT_REBOOT && is_self && !reaches_reboot())
+		return error_set(error, CODE_DENIED,
+		                 "a user namespace or a system call filter forbids the reboot");
 	if (list[0] == '\0')
 		return CODE_OK;
 	return error_set(error, CODE_DENIED, "%s missing (root and the systemd unit have them)",

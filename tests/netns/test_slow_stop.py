@@ -1,0 +1,126 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Under default settings, a service that only its stop command ends never runs twice: the takeover
+waits for the stop, and a host whose stop is late resets itself. A reboot in a PID namespace ends
+that namespace, and nothing else."""
+
+import json
+import os
+import signal
+import time
+
+import pytest
+
+from lab import Role
+from test_forced_release import PATIENCE, Ledger
+
+DEFAULTS = {"accept_overlap": None}
+VIP = "10.77.0.100/24"
+NO_REBOOT = ["setpriv", "--bounding-set=-sys_boot", "--inh-caps=-sys_boot"]
+
+
+def ledger_of(make, directory, stop_timeout, **keys):
+    return Ledger(make, directory, stop_timeout=stop_timeout, settings=DEFAULTS, **keys)
+
+
+def wait_alone_on_beta(ledger):
+    def has_arrived():
+        is_there = bool(ledger.runs("beta"))
+        assert not (is_there and ledger.runs("alpha")), "the service runs twice"
+        return is_there
+
+    ledger.cluster.wait_for(has_arrived, "the service runs on beta", PATIENCE)
+
+
+def expect_reset(cluster):
+    """The processes of a namespace end one by one, so guard or worker may see the other go."""
+    alpha = cluster.members["alpha"]
+    _, told = alpha.host.run(["readlink", "/proc/self/ns/pid"])
+    assert "pid:[" in told and os.readlink("/proc/self/ns/pid") not in told
+    alpha.daemon.is_expected_to_end = True
+    alpha.daemon.deaths_caused = alpha.daemon.guard_deaths_caused = 1
+    return alpha
+
+
+def test_a_stop_of_six_seconds_is_waited_for_and_delays_no_other_role(make, tmp_path):
+    """Fault 44: a stop that takes longer than the cluster's `release`."""
+    ledger = ledger_of(make, tmp_path, "10s", others=[Role("quick", VIP)])
+    cluster = ledger.cluster
+    ledger.takes("alpha", 6)
+    cluster.isolate("alpha")
+    cluster.wait_up("quick", "beta", seen_by="beta")
+    assert ledger.where() == ["alpha"]
+    wait_alone_on_beta(ledger)
+    assert cluster.members["alpha"].host.is_on()
+
+
+@pytest.mark.parametrize("fault", ["fails", "hangs", "worker stopped", "guard stopped"])
+def test_a_host_whose_stop_is_late_resets_itself_in_time(make, tmp_path, fault):
+    ledger = ledger_of(make, tmp_path, "2s")
+    cluster = ledger.cluster
+    alpha = expect_reset(cluster)
+    if fault == "fails":
+        ledger.stick("alpha")
+    else:
+        ledger.takes("alpha", 1000)
+    cluster.isolate("alpha")
+    if fault.endswith("stopped"):
+        os.kill(getattr(alpha.daemon, fault.split()[0]), signal.SIGSTOP)
+    wait_alone_on_beta(ledger)
+    assert not alpha.host.is_on()
+    cluster.power_off("alpha")
+    (reason,) = (alpha.directory / "state").glob("last-escalation*")
+    assert "its stop has not succeeded" in reason.read_text()
+
+
+def test_a_daemon_that_exits_with_a_failed_stop_resets_the_host(make, tmp_path):
+    ledger = ledger_of(make, tmp_path, "1s")
+    alpha = expect_reset(ledger.cluster)
+    ledger.stick("alpha")
+    os.kill(alpha.daemon.guard, signal.SIGTERM)
+    wait_alone_on_beta(ledger)
+    assert not alpha.host.is_on()
+    ledger.cluster.power_off("alpha")
+
+
+def test_a_planned_move_waits_only_for_the_real_stop(make, tmp_path):
+    ledger = ledger_of(make, tmp_path, "5m")
+    ledger.cluster.must("w1", "move", "web", "beta", "--wait", "--timeout", "30s")
+    assert ledger.where() == ["beta"]
+
+
+def test_a_host_that_cannot_reset_itself_refuses_the_role(make, tmp_path):
+    ledger = ledger_of(make, tmp_path, "2s")
+    cluster = ledger.cluster
+    cluster.end_daemon("beta", signal.SIGTERM)
+    cluster.members["beta"].launcher = NO_REBOOT
+    cluster.start("beta")
+    cluster.wait_log("beta", "this host cannot reset itself")
+    code, _, err = cluster.command("w1", "move", "web", "beta", "--wait")
+    assert code == 1 and ledger.where() == ["alpha"], err
+    code, out, _ = cluster.command("beta", "check")
+    assert code != 0 and "add `accept_overlap = yes` to [resource app]" in out
+
+    cluster.roles[0].resources["app"]["accept_overlap"] = "yes"
+    cluster.write_configuration()
+    for member in cluster.members:
+        cluster.must(member, "reload")
+    cluster.settle()
+    cluster.must("w1", "move", "web", "beta", "--wait")
+    assert ledger.where() == ["beta"]
+
+
+def test_check_tells_the_release_that_a_takeover_waits_for(make, tmp_path):
+    ledger = ledger_of(make, tmp_path, "2s", others=[Role("quick", VIP)])
+    cluster = ledger.cluster
+    found = json.loads(cluster.command("beta", "check", "--json")[1])
+    web, quick = found["roles"]
+    assert quick["takeover_ms"] == found["takeover_ms"] and web["release_ms"] == 5000
+    assert "stop_timeout" in web["advice"] and "app" in web["advice"]
+    assert (
+        f"web: within {web['takeover_ms'] / 1000:.1f}"[:-1] in cluster.command("beta", "check")[1]
+    )
+    expect_reset(cluster)
+    began = time.monotonic()
+    cluster.power_off("alpha")
+    cluster.wait_for(lambda: ledger.runs("beta"), "the service runs on beta", PATIENCE)
+    assert time.monotonic() - began > web["release_ms"] / 1000
