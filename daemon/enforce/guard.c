@@ -2,6 +2,11 @@
 /*
  * Supervises the worker, and enforces expired leases (lease_expiry.h) before every wait. The
  * guard only queues its log lines, because the log may be on a disk that has stalled.
+ *
+ * No single kill may end the daemon, since nothing would then stop its resources. A ready worker
+ * starts a new guard if this one dies. At all other times a deputy or the service manager does so.
+ * The deputy is appointed before a healthy worker is killed or is allowed to exit for a
+ * replacement, and is dismissed only when the next worker is ready.
  */
 #include "daemon/enforce/guard.h"
 
@@ -30,6 +35,8 @@ enum {
 	RETRY_FIRST_MS = 100,
 	RETRY_LIMIT_MS = 10000,
 	CHECK_EVERY_MS = 1000,
+	/* The least time between two deputies of which the first has failed. */
+	DEPUTY_AGAIN_MS = 1000,
 	PERMIT_WAIT_MS = 250,
 	LOG_WAIT_MS = 50,
 	LACKING_BYTES = 400,
@@ -51,6 +58,7 @@ struct guard {
 	bool has_worked;    /* a worker has been ready, or has left something up */
 	bool manager_knows; /* the service manager has been told that a worker is ready */
 	bool is_ready;      /* the current worker has reported that it is ready */
+	bool is_killed; /* the guard has killed the current worker, which may take long to exit */
 	bool is_asked_to_end;
 	bool owes_end; /* a shutdown request is pending: forward it once the next worker is ready */
 	bool is_replacing;     /* the worker is exiting so that another binary can take over */
@@ -72,8 +80,46 @@ struct guard {
 	/* when to kill a worker that has missed a lease end; else INSTANT_NEVER */
 	struct instant overdue_at;
 	struct instant manager_at; /* next keep-alive to the service manager */
+	struct instant deputy_at;  /* no deputy is appointed before this time */
 	struct last_resort last_resort;
 };
+
+/* --- the deputy */
+
+static struct instant enforce_leases(void *context);
+
+static void appoint_deputy(struct guard *guard)
+{
+	const struct guard_duty duty = {enforce_leases, guard};
+	const struct instant now = platform_now();
+	struct error error;
+	if (guard_host_has_successor(guard->host) || !instant_reached(now, guard->deputy_at))
+		return;
+	guard->deputy_at = instant_plus(now, span_ms(DEPUTY_AGAIN_MS));
+	if (guard_host_appoint(guard->host, guard->argv, &duty, &error) != CODE_OK)
+		log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR,
+		          "%s; nothing restarts the daemon if its guard dies now", error.text);
+}
+
+/* Keeps a deputy while no worker would outlast the guard. A cleanup worker counts, because it stops
+ * everything. The first start of a daemon has nothing to lose yet. */
+static void keep_deputy(struct guard *guard)
+{
+	const bool stays = guard->task == WORKER_RUNS && guard->is_ready && !guard->is_replacing &&
+	                   !guard->is_killed;
+	if (guard->is_running && (stays || guard->task == WORKER_CLEANS_UP)) {
+		guard_host_dismiss(guard->host);
+		guard->deputy_at = INSTANT_PAST;
+	} else if (guard->has_worked || guard->has_orphan) {
+		appoint_deputy(guard);
+	}
+}
+
+static void kill_worker(struct guard *guard)
+{
+	guard->is_killed = true;
+	guard_host_kill_worker(guard->host);
+}
 
 /* --- the life cycle of the worker */
 
@@ -85,6 +131,8 @@ static bool orphan_is_gone(struct guard *guard)
 	const struct worker_id orphan = {atomic_load(&memory->worker_pid),
 	                                 atomic_load(&memory->worker_started)};
 	struct error error = {.code = CODE_OK};
+	if (guard_host_worker_lives(&orphan))
+		appoint_deputy(guard);
 	if (guard_host_end_orphan(&orphan, &error)) {
 		atomic_store(&memory->worker_pid, 0);
 		return true;
@@ -102,8 +150,6 @@ static bool orphan_is_gone(struct guard *guard)
 	return false;
 }
 
-static struct instant enforce_leases(void *context);
-
 static void start_worker(struct guard *guard)
 {
 	const struct guard_duty duty = {enforce_leases, guard};
@@ -118,7 +164,7 @@ static void start_worker(struct guard *guard)
 		return;
 	}
 	guard->is_releasing_all = guard->task == WORKER_CLEANS_UP;
-	guard->is_ready = guard->is_replacing = false;
+	guard->is_ready = guard->is_replacing = guard->is_killed = false;
 	guard->is_running = true;
 	guard->start_at = INSTANT_NEVER;
 	guard->silent = span_ms(0);
@@ -341,7 +387,7 @@ static void check_worker(struct guard *guard, struct instant now)
 	log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR,
 	          "guard: the worker was unresponsive for %d s: killing it", GUARD_HANG_LIMIT_S);
 	guard->silent = span_ms(0);
-	guard_host_kill_worker(guard->host);
+	kill_worker(guard);
 }
 
 /* Only a worker can run stop commands, so a worker that sleeps through a lease end is replaced
@@ -369,7 +415,7 @@ static void check_stops(struct guard *guard, struct instant now)
 	          "so that a new worker can run the stop commands");
 	guard->overdue_at = INSTANT_NEVER;
 	guard->overdue_kills++;
-	guard_host_kill_worker(guard->host);
+	kill_worker(guard);
 }
 
 static void notify_manager(struct guard *guard, struct instant now)
@@ -405,6 +451,8 @@ static void worker_is_replaced(struct guard *guard)
 	guard->manager_knows = false;
 	if (!guard->is_asked_to_end)
 		guard_host_notify_manager(guard->host, MANAGER_RELOADING);
+	appoint_deputy(guard);
+	guard_host_let_go(guard->host);
 }
 
 /* Runs the installed `failoverd reload`, which checks the file and logs its changes or its
@@ -497,6 +545,7 @@ static bool turn(struct guard *guard, int *status)
 	bool done = false;
 	struct instant now = platform_now();
 	struct instant next = enforce_at(guard, now);
+	keep_deputy(guard);
 	next = shared_memory_guard_sleeps(guard->memory, now, next_wake(guard, next));
 	unsigned wake = guard_host_wait(guard->host, next, &end);
 	now = platform_now();

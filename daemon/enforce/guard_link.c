@@ -15,6 +15,8 @@ enum {
 	 * s. */
 	REPLACE_AFTER_MS = 20,
 	REPLACE_POLLS = 250,
+	/* The time that a healthy guard needs to answer. */
+	ANSWER_MS = 1,
 	/* If heartbeats are rare, a replacement waits this many heartbeats: a lease grows, or stops
 	 * needing the packet gate, only with the voters' next heartbeat. */
 	REPLACE_HEARTBEATS = 2,
@@ -125,7 +127,7 @@ static bool must_wait(const struct guard_link *link)
 
 static void stay(struct guard_link *link)
 {
-	link->is_replacing = false;
+	link->is_replacing = link->has_told_guard = false;
 	(void)uv_timer_stop(&link->timer);
 	link->settings.hooks.stay(link->settings.hooks.context);
 	if (guard_channel_is_dead(link->settings.channel))
@@ -146,8 +148,15 @@ static void replace(uv_timer_t *timer)
 		(void)uv_timer_start(timer, replace, REPLACE_AFTER_MS, 0);
 		return;
 	}
-	guard_channel_replace(link->settings.channel);
-	link->settings.hooks.replaced(link->settings.hooks.context);
+	if (!link->has_told_guard) {
+		link->has_told_guard = true;
+		guard_channel_replace(link->settings.channel);
+		(void)uv_timer_start(timer, replace, ANSWER_MS, 0);
+	} else if (!guard_channel_may_exit(link->settings.channel)) {
+		(void)uv_timer_start(timer, replace, REPLACE_AFTER_MS, 0);
+	} else {
+		link->settings.hooks.replaced(link->settings.hooks.context);
+	}
 }
 
 bool guard_link_replace(struct guard_link *link)
@@ -165,7 +174,7 @@ bool guard_link_replace(struct guard_link *link)
 
 void guard_link_stay(struct guard_link *link)
 {
-	if (link->is_replacing && uv_is_active((const uv_handle_t *)&link->timer) != 0)
+	if (link->is_replacing && !link->has_told_guard)
 		stay(link);
 }
 

@@ -56,6 +56,7 @@ struct guard_link {
 	bool is_open;
 	uv_timer_t timer;
 	bool is_replacing;
+	bool has_told_guard; /* the replacement only waits for the guard's answer */
 	/* a signal or the service manager requested a shutdown; set by the caller */
 	bool is_asked_to_end;
 	bool is_orphan; /* this worker's guard has died */
@@ -72,6 +73,7 @@ void guard_link_ready(struct guard_link *link);
 /* Wakes the guard, because a lease ends before the guard would wake up by itself. */
 void guard_link_wake_guard(struct guard_link *link);
 /* Makes the worker exit soon, without releasing anything, so that the installed binary takes over.
+ * The worker renews its leases until the guard has answered that it has a successor of its own.
  * Returns false if there is no guard to start that binary. */
 bool guard_link_replace(struct guard_link *link);
 /* Cancels guard_link_replace, unless the guard has already been notified. */

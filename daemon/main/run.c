@@ -4,6 +4,7 @@
  * worker.
  */
 #include <stdio.h>
+#include <stdlib.h>
 #include <uv.h>
 
 #include "daemon/enforce/guard.h"
@@ -223,6 +224,36 @@ static bool is_to_clean_up(const struct options *options)
 	return is_so;
 }
 
+/* Returns whether a deputy has anything to continue. A guard of an earlier version, which a reload
+ * can bring back, exits after a shutdown without dismissing the deputy. */
+static bool is_unfinished(const struct options *options)
+{
+	struct shared_memory *memory = NULL;
+	struct kept *kept = malloc(sizeof *kept);
+	const bool is_shut_down =
+	    shared_memory_find(&memory, options->run_dir, &(struct error){0}) != CODE_OK ||
+	    (!ledger_is_used(memory) &&
+	     (kept == NULL || !shared_memory_kept(memory, kept) || kept->leaving));
+
+	free(kept);
+	shared_memory_close(memory);
+	return !is_shut_down;
+}
+
+/* Blocks while this process is the deputy of a living guard. Returns false if it is to exit. */
+static bool await_turn(const struct options *options, char *const argv[])
+{
+	if (!guard_host_outlive_guard())
+		return true;
+	if (!is_unfinished(options))
+		return false;
+	(void)fputs("failoverd: run: the guard process died between two workers: starting a new "
+	            "guard\n",
+	            stderr);
+	guard_host_succeed(argv);
+	return true;
+}
+
 static enum exit_code run(const struct options *options)
 {
 	struct words words = {{"failoverd", "run"}, 2};
@@ -240,6 +271,8 @@ static enum exit_code run(const struct options *options)
 	enum exit_code result;
 
 	add_words(&words, "--log-level", option_text(options, &option_log_level));
+	if (!await_turn(options, settings.argv))
+		return EXIT_DONE;
 	settings.guard = guard_channel_open(&settings.is_managed);
 	is_worker = settings.guard != NULL;
 	if (is_worker && is_to_clean_up(options)) {

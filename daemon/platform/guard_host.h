@@ -71,6 +71,8 @@ struct worker_end {
  * guard_wake. */
 unsigned guard_host_wait(struct guard_host *host, struct instant until, struct worker_end *end);
 
+/* Answers WAKE_WORKER_REPLACE: the worker may exit now. */
+void guard_host_let_go(struct guard_host *host);
 /* Forwards the shutdown request to the worker. */
 void guard_host_ask_worker(struct guard_host *host);
 void guard_host_kill_worker(struct guard_host *host);
@@ -89,6 +91,24 @@ enum code guard_host_renew(struct guard_host *host, char *const argv[], struct e
 /* Returns whether this process has the daemon's sockets from before guard_host_renew. Call this
  * before guard_host_open. */
 bool guard_host_has_inherited_sockets(void);
+
+/*
+ * The deputy is a process of this very program that only waits for the guard to die, and then takes
+ * its place with `argv`. It outlasts guard_host_renew, and is dismissed by guard_host_close.
+ */
+
+/* Returns whether a deputy or a service manager would start the next guard. */
+bool guard_host_has_successor(const struct guard_host *host);
+/* Starts a deputy. May wait for the disk, and runs `duty` meanwhile, as guard_host_spawn does. */
+enum code guard_host_appoint(struct guard_host *host, char *const argv[],
+                             const struct guard_duty *duty, struct error *error);
+void guard_host_dismiss(struct guard_host *host); /* does nothing without a deputy */
+/* Returns false at once if this process is no deputy. Otherwise blocks until the guard is dead.
+ * Call this before guard_channel_open. */
+bool guard_host_outlive_guard(void);
+/* Turns a deputy into an ordinary `failoverd run`. If that takes a new program image, this does not
+ * return. */
+void guard_host_succeed(char *const argv[]);
 
 enum manager_word {
 	MANAGER_READY,     /* the daemon is ready */
@@ -124,9 +144,11 @@ void guard_channel_close(struct guard_channel *channel); /* accepts NULL */
 void guard_channel_ready(struct guard_channel *channel);
 /* Wakes the guard, so that it checks again what is up and until when. */
 void guard_channel_wake(struct guard_channel *channel);
-/* Reports to the guard that this worker exits now without releasing anything, so that the installed
+/* Reports to the guard that this worker will exit without releasing anything, so that the installed
  * binary takes over. */
 void guard_channel_replace(struct guard_channel *channel);
+/* Whether the guard has answered guard_channel_replace. The channel must be watched. */
+bool guard_channel_may_exit(const struct guard_channel *channel);
 /* Whether the guard is gone. */
 bool guard_channel_is_dead(const struct guard_channel *channel);
 /* Starts the installed binary of this program, with the output streams of this process; a worker

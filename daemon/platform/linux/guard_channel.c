@@ -148,6 +148,7 @@ void kept_sockets_close(struct kept_sockets *sockets)
 
 struct guard_channel {
 	int fd;
+	bool may_exit;       /* the guard has answered GUARD_WORD_REPLACE */
 	struct watch *watch; /* owned; NULL while the guard is not being watched */
 	void (*gone)(void *context);
 	void *context;             /* borrowed */
@@ -214,6 +215,9 @@ struct guard_channel *guard_channel_open(bool *is_managed)
 static void on_readable(void *context)
 {
 	struct guard_channel *channel = context;
+	char word;
+	/* Once the worker runs, the guard has only that one answer to give. */
+	channel->may_exit |= recv(channel->fd, &word, 1, MSG_DONTWAIT) == 1;
 	if (!guard_channel_is_dead(channel))
 		return;
 	watch_close(channel->watch);
@@ -253,6 +257,11 @@ void guard_channel_wake(struct guard_channel *channel)
 void guard_channel_replace(struct guard_channel *channel)
 {
 	(void)send(channel->fd, &GUARD_WORD_REPLACE, 1, MSG_NOSIGNAL | MSG_DONTWAIT);
+}
+
+bool guard_channel_may_exit(const struct guard_channel *channel)
+{
+	return channel->may_exit;
 }
 
 static struct msghdr message_of(struct iovec *word, struct one_descriptor *control)
@@ -346,7 +355,7 @@ void guard_channel_ready(struct guard_channel *channel)
 bool guard_channel_is_dead(const struct guard_channel *channel)
 {
 	char word;
-	ssize_t got = recv(channel->fd, &word, 1, MSG_DONTWAIT);
+	ssize_t got = recv(channel->fd, &word, 1, MSG_DONTWAIT | MSG_PEEK);
 	return got == 0 || (got < 0 && errno != EAGAIN && errno != EINTR);
 }
 

@@ -18,6 +18,7 @@
 #include <sys/prctl.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
+#include <sys/syscall.h>
 #include <sys/timerfd.h>
 #include <sys/un.h>
 #include <sys/wait.h>
@@ -181,18 +182,58 @@ enum {
 	/* The pause after an unexpected failure, so that the guard does not spin at real-time
 	 * priority. */
 	FAILED_PAUSE_NS = 5000000,
+	/* How often a deputy looks for its guard if the kernel has no pidfd. */
+	DEPUTY_POLL_MS = 20,
+	DEPUTY_WORDS_MAX = 16,
+	FDS_MAX = 1024,
 };
+
+/* Environment variables with a process id: the deputy's, for the program that the guard executes,
+ * and the guard's, for the deputy. */
+static const char DEPUTY_NAME[] = "FAILOVERD_DEPUTY", DEPUTY_OF_NAME[] = "FAILOVERD_DEPUTY_OF";
 
 struct guard_host {
 	int timer;
 	int signals;
 	int channel;  /* the guard's end of the channel; -1 without a worker */
 	pid_t worker; /* 0 if there is no worker */
+	pid_t deputy; /* 0 if there is no deputy */
 	bool ready;
 	struct manager manager;
 	struct kept_sockets sockets; /* the sockets kept for workers */
 	char program[PATH_MAX];      /* the file this program was started from */
 };
+
+/* Sets the name of a process that would otherwise be named after the link /proc/self/exe. */
+static void name_process(void)
+{
+	(void)prctl(PR_SET_NAME, "failoverd", 0, 0, 0);
+}
+
+static void hand_on_pid(const char *name, pid_t pid)
+{
+	char number[16];
+	(void)snprintf(number, sizeof number, "%d", (int)pid);
+	(void)setenv(name, number, 1);
+}
+
+/* Removes the variable from the environment. Returns its process id, or 0. */
+static pid_t inherit_pid(const char *name)
+{
+	const char *text = getenv(name);
+	const long pid = text == NULL ? 0 : strtol(text, NULL, 10);
+	(void)unsetenv(name);
+	return pid > 0 && pid <= INT_MAX ? (pid_t)pid : 0;
+}
+
+/* Only a child can be this guard's deputy; the variable may come from any ancestor. */
+static pid_t inherit_deputy(void)
+{
+	const pid_t pid = inherit_pid(DEPUTY_NAME);
+	siginfo_t info;
+	return pid != 0 && waitid(P_PID, (id_t)pid, &info, WEXITED | WNOHANG | WNOWAIT) == 0 ? pid
+	                                                                                     : 0;
+}
 
 static enum code open_descriptors(struct guard_host *host, struct error *error)
 {
@@ -218,12 +259,14 @@ enum code guard_host_open(struct guard_host **host, char *lacking, size_t size, 
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	made->channel = -1;
+	made->deputy = inherit_deputy();
 	kept_sockets_inherit(&made->sockets);
 	enum code code = open_descriptors(made, error);
 	if (code != CODE_OK) {
 		guard_host_close(made);
 		return code;
 	}
+	name_process();
 	harden(lacking, size);
 	if (prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) != 0)
 		harden_lack(lacking, size, "the guard cannot adopt orphaned processes");
@@ -235,6 +278,7 @@ void guard_host_close(struct guard_host *host)
 {
 	if (host == NULL)
 		return;
+	guard_host_dismiss(host);
 	close(host->timer);
 	close(host->signals);
 	if (host->channel >= 0)
@@ -326,6 +370,76 @@ void guard_host_go(struct guard_host *host)
 	(void)send(host->channel, "g", 1, MSG_NOSIGNAL | MSG_DONTWAIT);
 }
 
+void guard_host_let_go(struct guard_host *host)
+{
+	if (host->channel >= 0)
+		guard_host_go(host);
+}
+
+bool guard_host_has_successor(const struct guard_host *host)
+{
+	return host->deputy != 0 || manager_is_there(&host->manager);
+}
+
+/* The guard's signals stay blocked, so one that is sent to the whole process group reaches the next
+ * guard. */
+_Noreturn static void become_deputy(pid_t guard, char *const argv[])
+{
+	char title[] = "failoverd: deputy"; /* so that ps(1) does not show two guards */
+	char *words[DEPUTY_WORDS_MAX + 1] = {title};
+	/* The guard's lock must not wait for the exec, which may wait for the disk. */
+	if (syscall(SYS_close_range, STDERR_FILENO + 1, ~0U, 0U) != 0)
+		for (int fd = STDERR_FILENO + 1; fd < FDS_MAX; fd++) /* before Linux 5.9 */
+			(void)close(fd);
+	for (size_t i = 1; i < DEPUTY_WORDS_MAX && argv[i] != NULL; i++)
+		words[i] = argv[i];
+	hand_on_pid(DEPUTY_OF_NAME, guard);
+	execv("/proc/self/exe", words);
+	_exit(EXIT_NOT_RUN);
+}
+
+enum code guard_host_appoint(struct guard_host *host, char *const argv[],
+                             const struct guard_duty *duty, struct error *error)
+{
+	const pid_t guard = getpid(), pid = fork();
+	(void)duty;
+	if (pid == 0)
+		become_deputy(guard, argv);
+	if (pid < 0)
+		return error_set(error, CODE_SYSTEM, "guard: cannot create a process: %s",
+		                 strerror(errno));
+	share_priority(pid);
+	host->deputy = pid;
+	return CODE_OK;
+}
+
+void guard_host_dismiss(struct guard_host *host)
+{
+	if (host->deputy > 0)
+		(void)kill(host->deputy, SIGKILL);
+	host->deputy = 0;
+}
+
+bool guard_host_outlive_guard(void)
+{
+	const pid_t guard = inherit_pid(DEPUTY_OF_NAME);
+	if (guard == 0)
+		return false;
+	name_process();
+	struct pollfd end = {procfs_open(guard), POLLIN, 0};
+	while (getppid() == guard)
+		(void)poll(&end, 1, end.fd < 0 ? DEPUTY_POLL_MS : -1);
+	if (end.fd >= 0)
+		close(end.fd);
+	return true;
+}
+
+/* The exec only replaces the deputy's title, so a failure does no harm. */
+void guard_host_succeed(char *const argv[])
+{
+	execv("/proc/self/exe", argv);
+}
+
 static void describe_end(const siginfo_t *info, struct worker_end *end)
 {
 	*end = (struct worker_end){.exited = info->si_code == CLD_EXITED};
@@ -346,6 +460,8 @@ static unsigned collect(struct guard_host *host, struct worker_end *end)
 		info.si_pid = 0;
 		if (waitid(P_ALL, 0, &info, WEXITED | WNOHANG) != 0 || info.si_pid == 0)
 			return wake;
+		if (info.si_pid == host->deputy)
+			host->deputy = 0;
 		if (info.si_pid != host->worker)
 			continue;
 		host->worker = 0;
@@ -488,8 +604,11 @@ enum code guard_host_renew(struct guard_host *host, char *const argv[], struct e
 	/* Signals stay blocked, so the new program receives those that are pending. */
 	manager_hand_on(&host->manager);
 	kept_sockets_hand_on(&host->sockets);
+	if (host->deputy != 0)
+		hand_on_pid(DEPUTY_NAME, host->deputy);
 	execv(host->program, argv);
 	(void)error_set(error, CODE_SYSTEM, "guard: %s: %s", host->program, strerror(errno));
+	(void)unsetenv(DEPUTY_NAME);
 	kept_sockets_inherit(&host->sockets);
 	return CODE_SYSTEM;
 }

@@ -22,6 +22,7 @@ enum { EXIT_NOT_RUN = 127 };
 
 struct guard_channel {
 	HANDLE handles[GUARD_HANDLES];
+	bool is_answered;    /* the guard is one that answers GUARD_REPLACE */
 	struct watch *watch; /* owned; NULL while the guard is not watched */
 	void (*gone)(void *context);
 	void *context; /* borrowed */
@@ -41,6 +42,14 @@ bool guard_channel_handles(HANDLE handles[GUARD_HANDLES])
 			return false;
 	}
 	return true;
+}
+
+bool guard_channel_is_for(const wchar_t *word)
+{
+	wchar_t text[GUARD_VARIABLE_UNITS + 1];
+	const DWORD length =
+	    GetEnvironmentVariableW(GUARD_CHANNEL_NAME, text, GUARD_VARIABLE_UNITS + 1);
+	return length > 0 && length <= GUARD_VARIABLE_UNITS && wcsstr(text, word) != NULL;
 }
 
 /* Waits for the guard's signal, which comes after the guard has recorded this process. Exits if the
@@ -74,6 +83,8 @@ struct guard_channel *guard_channel_open(bool *is_managed)
 		(void)SetHandleInformation(handles[i], HANDLE_FLAG_INHERIT, 0);
 		channel->handles[i] = handles[i];
 	}
+	if (channel != NULL)
+		channel->is_answered = guard_channel_is_for(GUARD_FOR_WORKER);
 	return channel;
 }
 
@@ -117,6 +128,12 @@ void guard_channel_wake(struct guard_channel *channel)
 void guard_channel_replace(struct guard_channel *channel)
 {
 	(void)SetEvent(channel->handles[GUARD_REPLACE]);
+}
+
+bool guard_channel_may_exit(const struct guard_channel *channel)
+{
+	return !channel->is_answered ||
+	       WaitForSingleObject(channel->handles[GUARD_GO], 0) == WAIT_TIMEOUT;
 }
 
 bool guard_channel_is_dead(const struct guard_channel *channel)

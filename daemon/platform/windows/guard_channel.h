@@ -10,7 +10,7 @@
 #include <windows.h>
 
 enum guard_handle {
-	GUARD_GO, /* the worker may begin */
+	GUARD_GO, /* the worker may begin; reset in answer to GUARD_REPLACE */
 	/* asks the worker to stop, at once if repeated; stays set until the worker listens */
 	GUARD_STOP,
 	GUARD_READY,   /* the worker is ready */
@@ -21,6 +21,13 @@ enum guard_handle {
 	GUARD_HANDLES
 };
 enum { GUARD_EVENTS = GUARD_PROCESS, GUARD_VARIABLE_UNITS = 17 * GUARD_HANDLES };
+
+/* One of these words follows the numbers. A guard keeps its program across an upgrade, and one of
+ * 0.10.0 neither adds a word nor answers GUARD_REPLACE. */
+static const wchar_t GUARD_FOR_WORKER[] = L"worker", GUARD_FOR_DEPUTY[] = L"deputy";
+
+/* Returns whether the guard has started this process with that word. */
+bool guard_channel_is_for(const wchar_t *word);
 
 /* Gets the handles that this process inherited from its guard. Returns false if no guard started
  * it. */

@@ -80,6 +80,7 @@ struct guard_host {
 	HANDLE power;  /* NULL if suspend is not reported */
 	HANDLE asked;  /* set when a console or the service manager asks the guard to stop */
 	HANDLE worker; /* NULL if there is no worker */
+	HANDLE deputy; /* NULL if there is no deputy */
 	bool is_ready;
 	bool is_renewed; /* workers are started from the currently installed program file */
 	struct arguments *arguments; /* a buffer for the worker's command line */
@@ -159,6 +160,7 @@ void guard_host_close(struct guard_host *host)
 {
 	if (host == NULL)
 		return;
+	guard_host_dismiss(host);
 	/* free the ports before the service counts as stopped */
 	kept_ports_release_earlier(host->shared);
 	host_log_finish();
@@ -181,22 +183,35 @@ void guard_host_close(struct guard_host *host)
 /* Puts the handle numbers into the environment, which the worker inherits, as do its children that
  * get no environment of their own. Without the variable the new process would consider itself a
  * guard. Returns false on failure; see GetLastError. */
-static bool name_handles(const struct guard_host *host)
+static bool name_handles(const struct guard_host *host, const wchar_t *purpose)
 {
 	wchar_t text[GUARD_VARIABLE_UNITS + 1];
 	int length = 0;
 	for (int i = 0; i < GUARD_HANDLES; i++)
 		length += text_format(text + length, (size_t)(GUARD_VARIABLE_UNITS + 1 - length),
 		                      L"%I64x ", (unsigned long long)(uintptr_t)host->shared[i]);
+	(void)text_format(text + length, (size_t)(GUARD_VARIABLE_UNITS + 1 - length), L"%ls",
+	                  purpose);
 	if (host->manager == NULL) /* usually fails, as the variable is seldom set */
 		(void)SetEnvironmentVariableW(GUARD_MANAGED_NAME, NULL);
 	return SetEnvironmentVariableW(GUARD_CHANNEL_NAME, text) &&
 	       (host->manager == NULL || SetEnvironmentVariableW(GUARD_MANAGED_NAME, L"1"));
 }
 
-static bool find_program(const struct guard_host *host, wchar_t program[TEXT_PATH_UNITS])
+struct creation {
+	struct guard_host *host;
+	char *const *argv;
+	const wchar_t *purpose; /* GUARD_FOR_WORKER or GUARD_FOR_DEPUTY */
+	bool is_installed;      /* the process runs the installed program, not the guard's own */
+	PROCESS_INFORMATION made;
+	DWORD failed;
+	/* shows that the thread is done, even if waiting for the thread fails */
+	atomic_bool is_over;
+};
+
+static bool find_program(bool is_installed, wchar_t program[TEXT_PATH_UNITS])
 {
-	if (!host->is_renewed)
+	if (!is_installed)
 		return arguments_own_program(program);
 	const DWORD length = GetModuleFileNameW(NULL, program, TEXT_PATH_UNITS);
 	return length > 0 && length < TEXT_PATH_UNITS;
@@ -204,36 +219,29 @@ static bool find_program(const struct guard_host *host, wchar_t program[TEXT_PAT
 
 /* Creates the worker without a console, so that events of the guard's console do not reach it, and
  * it can attach to the consoles of its children (child.c). */
-static bool spawn(struct guard_host *host, char *const argv[], PROCESS_INFORMATION *made)
+static bool spawn(struct creation *creation)
 {
+	struct guard_host *host = creation->host;
 	struct launch launch = {.program = host->arguments->program,
 	                        .line = host->arguments->line,
 	                        .flags = DETACHED_PROCESS | NORMAL_PRIORITY_CLASS,
 	                        .more_count = GUARD_HANDLES};
 	memcpy(launch.more, host->shared, sizeof host->shared);
-	const bool is_made = name_handles(host) && launch_pass_on(&launch) &&
-	                     find_program(host, host->arguments->program) &&
-	                     arguments_join((const char *const *)argv, host->arguments->line) &&
-	                     launch_process(&launch, made);
+	const bool is_made =
+	    name_handles(host, creation->purpose) && launch_pass_on(&launch) &&
+	    find_program(creation->is_installed, host->arguments->program) &&
+	    arguments_join((const char *const *)creation->argv, host->arguments->line) &&
+	    launch_process(&launch, &creation->made);
 	const DWORD reason = GetLastError();
 	launch_end(&launch);
 	SetLastError(reason);
 	return is_made;
 }
 
-struct creation {
-	struct guard_host *host;
-	char *const *argv;
-	PROCESS_INFORMATION made;
-	DWORD failed;
-	/* shows that the thread is done, even if waiting for the thread fails */
-	atomic_bool is_over;
-};
-
 static DWORD WINAPI create(void *context)
 {
 	struct creation *creation = context;
-	if (!spawn(creation->host, creation->argv, &creation->made)) {
+	if (!spawn(creation)) {
 		const DWORD reason = GetLastError();
 		creation->failed = reason != ERROR_SUCCESS ? reason : ERROR_INVALID_PARAMETER;
 	}
@@ -250,28 +258,40 @@ static DWORD run_duty(const struct guard_duty *duty)
 }
 
 /* CreateProcess reads the program and waits for every virus scanner, so a thread calls it. */
+static enum code create_process(struct creation *creation, const char *name,
+                                const struct guard_duty *duty, struct error *error)
+{
+	HANDLE thread = CreateThread(NULL, 0, create, creation, 0, NULL);
+	if (thread == NULL)
+		return system_failure(error, GetLastError(),
+		                      "guard: cannot create the thread that starts the %s process",
+		                      name);
+	while (!creation->is_over)
+		if (WaitForSingleObject(thread, run_duty(duty)) == WAIT_FAILED)
+			Sleep(FAILED_PAUSE_MS);
+	CloseHandle(thread);
+	if (creation->failed != ERROR_SUCCESS)
+		return system_failure(error, creation->failed,
+		                      "guard: cannot create the %s process", name);
+	CloseHandle(creation->made.hThread);
+	return CODE_OK;
+}
+
 enum code guard_host_spawn(struct guard_host *host, char *const argv[],
                            const struct guard_duty *duty, struct worker_id *worker,
                            struct error *error)
 {
-	struct creation creation = {.host = host, .argv = argv};
+	struct creation creation = {.host = host,
+	                            .argv = argv,
+	                            .purpose = GUARD_FOR_WORKER,
+	                            .is_installed = host->is_renewed};
 	for (int i = 0; i < GUARD_EVENTS; i++)
 		(void)ResetEvent(host->shared[i]);
 	host->is_ready = false;
-	HANDLE thread = CreateThread(NULL, 0, create, &creation, 0, NULL);
-	if (thread == NULL)
-		return system_failure(
-		    error, GetLastError(),
-		    "guard: cannot create the thread that starts the worker process");
-	while (!creation.is_over)
-		if (WaitForSingleObject(thread, run_duty(duty)) == WAIT_FAILED)
-			Sleep(FAILED_PAUSE_MS);
-	CloseHandle(thread);
-	if (creation.failed != ERROR_SUCCESS)
-		return system_failure(error, creation.failed,
-		                      "guard: cannot create the worker process");
+	const enum code code = create_process(&creation, "worker", duty, error);
+	if (code != CODE_OK)
+		return code;
 	const PROCESS_INFORMATION made = creation.made;
-	CloseHandle(made.hThread);
 	*worker = (struct worker_id){made.dwProcessId, child_time_of(made.hProcess)};
 	if (worker->started != 0) {
 		host->worker = made.hProcess;
@@ -290,6 +310,60 @@ enum code guard_host_spawn(struct guard_host *host, char *const argv[],
 void guard_host_go(struct guard_host *host)
 {
 	(void)SetEvent(host->shared[GUARD_GO]);
+}
+
+void guard_host_let_go(struct guard_host *host)
+{
+	(void)ResetEvent(host->shared[GUARD_GO]);
+}
+
+/* The deputy. */
+
+bool guard_host_has_successor(const struct guard_host *host)
+{
+	return host->manager != NULL || (host->deputy != NULL && !child_has_ended(host->deputy));
+}
+
+enum code guard_host_appoint(struct guard_host *host, char *const argv[],
+                             const struct guard_duty *duty, struct error *error)
+{
+	struct creation creation = {.host = host, .argv = argv, .purpose = GUARD_FOR_DEPUTY};
+	guard_host_dismiss(host);
+	const enum code code = create_process(&creation, "deputy", duty, error);
+	if (code == CODE_OK)
+		host->deputy = creation.made.hProcess;
+	return code;
+}
+
+void guard_host_dismiss(struct guard_host *host)
+{
+	if (host->deputy == NULL)
+		return;
+	(void)TerminateProcess(host->deputy, JOB_KILLED);
+	CloseHandle(host->deputy);
+	host->deputy = NULL;
+}
+
+/* The deputy holds the guard's jobs, so that their processes outlive the guard. If that fails, they
+ * die with the guard, and the next worker restarts them. */
+bool guard_host_outlive_guard(void)
+{
+	HANDLE handles[GUARD_HANDLES];
+	if (!guard_channel_is_for(GUARD_FOR_DEPUTY) || !guard_channel_handles(handles))
+		return false;
+	(void)job_inherit(handles[GUARD_PROCESS]);
+	while (WaitForSingleObject(handles[GUARD_PROCESS], INFINITE) == WAIT_FAILED)
+		Sleep(FAILED_PAUSE_MS);
+	for (int i = 0; i < GUARD_HANDLES; i++)
+		CloseHandle(handles[i]);
+	return true;
+}
+
+/* Without the variable, this process considers itself a guard. */
+void guard_host_succeed(char *const argv[])
+{
+	(void)argv;
+	(void)SetEnvironmentVariableW(GUARD_CHANNEL_NAME, NULL);
 }
 
 /* Waiting. */

@@ -378,6 +378,8 @@ int main(int argc, char *argv[])
 	    a_program_that_refuses_makes_nothing_where_nothing_was,
 	};
 	bool is_managed;
+	if (guard_host_outlive_guard())
+		return 0;
 	struct guard_channel *channel = guard_channel_open(&is_managed);
 	if (channel != NULL)
 		return work(argv[1], argv[2], channel);

@@ -44,6 +44,11 @@ void guard_channel_replace(struct guard_channel *channel)
 	channel->is_replaced = true;
 }
 
+bool guard_channel_may_exit(const struct guard_channel *channel)
+{
+	return channel->is_replaced;
+}
+
 bool guard_channel_is_dead(const struct guard_channel *channel)
 {
 	(void)channel;

@@ -627,21 +627,6 @@ def begin_reload(member):
     )
 
 
-def test_sigterm_after_the_old_worker_of_a_reload_still_hands_over(cluster):
-    owner, other = owner_of(cluster.start())
-    cluster.all_ready()
-    worker = owner.worker
-    os.kill(owner.process.pid, signal.SIGSTOP)
-    try:
-        command = begin_reload(owner)
-        until(lambda: state(worker) == "Z", "the old worker exits")
-        owner.process.send_signal(signal.SIGTERM)
-    finally:
-        os.kill(owner.process.pid, signal.SIGCONT)
-    ends_in_order(cluster, owner, other)
-    assert "does not respond" not in command.communicate(timeout=2 * PATIENCE)[1]
-
-
 def test_sigterm_before_the_new_worker_of_a_reload_still_hands_over(program, cluster, monkeypatch):
     owner, other = owner_of(cluster.start())
     cluster.all_ready()
