@@ -77,6 +77,14 @@ struct edit_verdict edit_judge(const struct edit *edit, unsigned objections);
 struct edit_verdict edit_judge_next(const struct edit *edit, unsigned objections,
                                     const struct edit_verdict *last);
 
+struct durable;
+
+/* Judges `after` by a member's stored state alone, for a member that has no applied configuration
+ * to go back to. Every stored voter counts as alive. `before` only supplies names, and may be
+ * NULL. */
+struct edit_verdict edit_judge_by_state(const struct durable *state, const struct config *before,
+                                        const struct config *after);
+
 /* Returns the roles of `after`, a bit each, in which role `index` of `before` continues: the role
  * of the same name, and the roles that get a resource which the old role loses. */
 uint64_t edit_successors(const struct config *before, uint8_t index, const struct config *after);

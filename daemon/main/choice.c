@@ -4,6 +4,9 @@
  */
 #include "daemon/main/choice.h"
 
+#include "daemon/main/commands.h"
+#include "daemon/platform/host_log.h"
+#include "daemon/state/store.h"
 #include "daemon/state/versions.h"
 
 /* Loads the copy of the applied configuration. Returns NULL if no usable copy has this digest. */
@@ -38,6 +41,34 @@ static struct edit_verdict judge(const struct options *options, const struct hos
 	return edit_judge(&edit, EDIT_OF_MEMBER);
 }
 
+/* Judges a file for which there is no alternative. A state that is to be treated as lost has no
+ * say. */
+static enum exit_code judge_alone(const struct options *options, const struct config *file,
+                                  struct choice *choice)
+{
+	char force[FILE_PATH_BYTES] = "", text[ERROR_TEXT_BYTES + 2 * FILE_PATH_BYTES];
+
+	if (option_is_set(options, &join_option) || join_flag_is_set(options->state_dir))
+		return EXIT_DONE;
+	const struct edit_verdict verdict =
+	    edit_judge_without_copy(file, options->state_dir, options->run_dir);
+
+	if (verdict.stopped != 0)
+		choice->accepted =
+		    (struct accepted){.digest = file->local_digest, .stopped = verdict.stopped};
+	if (verdict.objection == EDIT_ACCEPTED)
+		return EXIT_DONE;
+	(void)file_path(force, options->state_dir, APPLIED_FORCE, NULL);
+	(void)snprintf(text, sizeof text,
+	               "%s was edited, and this host has no copy of the applied configuration to "
+	               "run instead: %s. Undo the edit; or accept the risk for one start by "
+	               "creating the empty file %s",
+	               options->config, verdict.why.text, force);
+	(void)fprintf(stderr, "failoverd: %s\n", text);
+	host_log_write(EVENT_ID_REFUSED, LEVEL_ERROR, text);
+	return EXIT_CONFIG;
+}
+
 enum exit_code choice_open(struct host **host, const struct options *options, bool is_start,
                            struct choice *choice)
 {
@@ -68,7 +99,8 @@ enum exit_code choice_open(struct host **host, const struct options *options, bo
 		/* The worker must not follow the outdated acceptance record either. */
 		if (is_start && accepted.digest != 0)
 			choice->accepted.digest = file;
-		return result;
+		return result == EXIT_DONE ? judge_alone(options, &(*host)->config, choice)
+		                           : result;
 	}
 	const struct edit_verdict verdict =
 	    judge(options, applied, result == EXIT_DONE ? *host : NULL);

@@ -3,7 +3,7 @@
  * Chooses the configuration of a guard or a worker: the file, or the copy of what was applied last.
  * Only a reload or a start applies an edit, and only one that edit_judge accepts. A process that
  * follows a crash or an upgrade continues with the applied configuration. If this host has no copy
- * of that, the file is used.
+ * of that, the file is used unless the stored state objects to it.
  */
 #pragma once
 

@@ -104,7 +104,7 @@ static enum exit_code run_member(struct host *host, struct daemon_settings *sett
 		platform_request_shutdown_limit(stop_time_of_daemon(&host->config));
 	code = daemon_open(&daemon, settings, &error);
 	if (code == CODE_OK) {
-		applied_record(settings->state_dir, host->config.local_digest);
+		applied_record(settings->state_dir, settings->run_dir, host->config.local_digest);
 		accepted_remove(settings->run_dir);
 	}
 	host_close(host);

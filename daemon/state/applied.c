@@ -6,15 +6,60 @@
 #include "daemon/state/applied.h"
 
 #include <stddef.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "config/load.h"
+#include "config/local.h"
 #include "daemon/io/file.h"
 #include "daemon/io/handover.h"
 #include "daemon/io/run_file.h"
+#include "daemon/run/account.h"
 #include "daemon/state/keys.h"
 #include "daemon/state/store.h"
 
 static const char APPLIED[] = "applied", ACCEPTED[] = "accepted";
+static const char PRINT[] = "running.ini";
+const char APPLIED_FORCE[] = "force";
+
+/* Too large for the stack. */
+struct print {
+	char text[CONFIG_FILE_BYTES];
+	size_t length;
+	struct config config;
+	struct findings findings;
+};
+
+static bool has_file(const char *directory, const char *name)
+{
+	char path[FILE_PATH_BYTES];
+
+	return file_path(path, directory, name, NULL) == CODE_OK && file_exists(path);
+}
+
+/* Reads the text of the print in this directory. The caller frees the result, which is NULL if
+ * there is no print. */
+static struct print *read_print(const char *directory)
+{
+	char path[FILE_PATH_BYTES];
+	struct print *print = calloc(1, sizeof *print);
+
+	if (print != NULL && file_path(path, directory, PRINT, NULL) == CODE_OK &&
+	    file_read_own(path, (uint8_t *)print->text, sizeof print->text, &print->length, NULL) ==
+	        CODE_OK)
+		return print;
+	free(print);
+	return NULL;
+}
+
+static void keep_print(const char *state_dir, const char *run_dir)
+{
+	struct print *print = read_print(run_dir);
+
+	if (print != NULL && run_file_draft(state_dir, PRINT, print->text, print->length))
+		(void)run_file_commit(state_dir, PRINT);
+	free(print);
+}
 
 static struct accepted read_record(const char *directory, const char *name)
 {
@@ -41,11 +86,20 @@ uint64_t applied_digest(const char *state_dir)
 	return read_record(state_dir, APPLIED).digest;
 }
 
-void applied_record(const char *state_dir, uint64_t digest)
+void applied_record(const char *state_dir, const char *run_dir, uint64_t digest)
 {
-	if (applied_digest(state_dir) == digest)
+	const bool is_new = applied_digest(state_dir) != digest;
+
+	if (has_file(state_dir, APPLIED_FORCE))
+		file_remove_in(state_dir, APPLIED_FORCE);
+	if (is_new) {
+		file_remove_in(state_dir, APPLIED);
+		file_remove_in(state_dir, PRINT);
+	}
+	if (!has_file(state_dir, PRINT))
+		keep_print(state_dir, run_dir);
+	if (!is_new)
 		return;
-	file_remove_in(state_dir, APPLIED);
 	/* Commit without waiting for a reader of the file, because the leases of a new worker are
 	 * already running. */
 	if (draft_record(state_dir, APPLIED, (struct accepted){.digest = digest}))
@@ -113,19 +167,27 @@ static void read_roles(const struct edit *edit, const struct durable *durable,
 	}
 }
 
-static void read_state(struct edit *edit, const char *state_dir)
+static bool find_state(const struct setup *setup, const char *state_dir, struct durable *durable)
 {
-	const struct setup *before = &edit->before->setup;
-	const struct setup_member *self = &before->members[before->self];
-	const struct state_owner owner = {before->name_hash, self->id};
-	struct durable durable;
+	const struct state_owner owner = {setup->name_hash, setup->members[setup->self].id};
 	enum store_origin origin;
 	struct error text, error;
 
-	if (store_load(state_dir, &owner, &durable, &origin, &text, &error) != CODE_OK ||
-	    origin != STORE_FOUND)
+	return store_load(state_dir, &owner, durable, &origin, &text, &error) == CODE_OK &&
+	       origin == STORE_FOUND;
+}
+
+static void read_state(struct edit *edit, const char *state_dir)
+{
+	const struct setup *before = &edit->before->setup;
+	struct durable durable;
+
+	if (!find_state(before, state_dir, &durable))
 		return;
-	memcpy(edit->self, self->name, sizeof edit->self);
+	memcpy(edit->self, before->members[before->self].name, sizeof edit->self);
+	for (uint8_t i = 0; i < before->member_count; i++)
+		if (voters_contain(&durable.voters, before->members[i].id))
+			edit->voting |= member_bit(i);
 	read_roles(edit, &durable, before, edit->had);
 	read_roles(edit, &durable, &edit->after->setup, edit->have);
 }
@@ -143,4 +205,48 @@ void edit_read_facts(struct edit *edit, const char *state_dir, const char *run_d
 		read_state(edit, state_dir);
 	if (known_keys_check(state_dir, edit->before, edit->after, &error) != CODE_OK)
 		edit->retired_key = error;
+}
+
+/* Parses the print as the member that `after` names. Returns NULL if that is not possible. */
+static const struct config *load_print(struct print *print, const struct config *after)
+{
+	if (print == NULL || config_load(print->text, print->length, NULL, &print->config,
+	                                 &print->findings) != CODE_OK)
+		return NULL;
+	struct config *before = &print->config;
+
+	before->setup.self =
+	    setup_member_of(&before->setup, after->setup.members[after->setup.self].id);
+	if (before->setup.self == NO_MEMBER)
+		return NULL;
+	local_apply(before);
+	account_fill(before, 0);
+	return before;
+}
+
+struct edit_verdict edit_judge_without_copy(const struct config *after, const char *state_dir,
+                                            const char *run_dir)
+{
+	const uint64_t in_use = applied_digest(state_dir);
+	struct edit_verdict verdict = {0};
+	struct durable durable;
+
+	if (in_use == after->local_digest || !find_state(&after->setup, state_dir, &durable))
+		return verdict;
+	struct print *print = in_use != 0 ? read_print(state_dir) : NULL;
+	struct edit edit = {.before = load_print(print, after), .after = after};
+
+	if (edit.before != NULL) {
+		edit_read_facts(&edit, state_dir, run_dir);
+		verdict = edit_judge(&edit, EDIT_OF_MEMBER);
+	}
+	const uint64_t stopped = verdict.stopped;
+
+	if (verdict.objection == EDIT_ACCEPTED)
+		verdict = edit_judge_by_state(&durable, edit.before, after);
+	verdict.stopped = stopped;
+	if (has_file(state_dir, APPLIED_FORCE))
+		verdict.objection = EDIT_ACCEPTED;
+	free(print);
+	return verdict;
 }

@@ -4,8 +4,9 @@
  * knows about the edit between the two.
  *
  * The daemon's account can write these records, so they hold a local_digest and no text. They only
- * select between the configuration file and its applied copy (versions.h). Every function blocks on
- * the disk.
+ * select between the configuration file and its applied copy (versions.h). The state directory also
+ * has the worker's own print of the applied configuration, which is never run, and only serves to
+ * refuse an edit if that copy is missing. Every function blocks on the disk.
  */
 #pragma once
 
@@ -15,9 +16,12 @@
 /* Returns the digest of the configuration that the last worker used, even before a reboot, or 0 if
  * it is unknown. */
 uint64_t applied_digest(const char *state_dir);
-/* Records the digest of the applied configuration, without syncing. If the write fails, the applied
- * digest becomes unknown. */
-void applied_record(const char *state_dir, uint64_t digest);
+/* Records the digest of the applied configuration and its print in `run_dir`, without syncing. If
+ * the write fails, the applied digest becomes unknown. Removes the file APPLIED_FORCE. */
+void applied_record(const char *state_dir, const char *run_dir, uint64_t digest);
+
+/* An operator creates this file in the state directory to override edit_judge_without_copy once. */
+extern const char APPLIED_FORCE[];
 
 /* A configuration that has been judged, and that the next worker is to use. */
 struct accepted {
@@ -39,3 +43,8 @@ void accepted_stop_roles(struct accepted accepted, const struct setup *setup,
  * retired keys. edit->before and edit->after must be set. Facts that cannot be read stay
  * unknown. */
 void edit_read_facts(struct edit *edit, const char *state_dir, const char *run_dir);
+
+/* Judges `after`, which must name this member, by what the state directory knows. There is no
+ * objection if it is the applied configuration, or if the member has no state to lose. */
+struct edit_verdict edit_judge_without_copy(const struct config *after, const char *state_dir,
+                                            const char *run_dir);

@@ -98,13 +98,31 @@ def test_the_node_that_wrote_last_dies_and_is_replaced(share):
     cluster.wait_up("web", "alpha")
 
 
+def test_a_start_does_not_replace_a_node_that_keeps_its_access_to_the_share(share):
+    cluster = share.cluster
+    let_beta_write_last(cluster)
+    cluster.power_off("beta")
+    replace_beta(cluster)
+    cluster.start("alpha")
+    cluster.wait_log("alpha", "revoke its access to share")
+    wait_holder(cluster, "alpha", "beta")  # with the old key
+
+
+def start_with_the_edit(cluster, name):
+    """The daemon would otherwise run the applied copy, which has the old key."""
+    directory = cluster.members[name].directory
+    (directory / "failoverd.ini.applied").unlink()
+    (directory / "state/force").touch()
+    cluster.start(name)
+
+
 def test_votes_that_nobody_has_verified_are_refused_and_the_remedy_works(share):
     cluster = share.cluster
     let_beta_write_last(cluster)
     cluster.power_off("beta")
     old = replace_beta(cluster)
     assert REMEDY in cluster.command("alpha", "check")[1]
-    cluster.start("alpha")
+    start_with_the_edit(cluster, "alpha")
     cluster.power_on("beta")
     cluster.wait_log("alpha", REMEDY)
     cluster.wait_for(lambda: REMEDY in cluster.command("alpha", "status")[1], "status names it")
@@ -125,7 +143,7 @@ def test_without_the_old_key_a_forced_quorum_brings_the_role_and_the_witness_bac
     let_beta_write_last(cluster)
     cluster.power_off("beta")
     replace_beta(cluster)
-    cluster.start("alpha")
+    start_with_the_edit(cluster, "alpha")
     cluster.wait_for(lambda: "force-quorum" in cluster.command("alpha", "status")[1], "it is named")
     cluster.must(
         "alpha", "force-quorum", "--voters", "alpha", "--others-are-off", "--reason", "stolen"

@@ -11,7 +11,7 @@ import subprocess
 import pytest
 
 from lab import base, paths
-from lab.loopback import BINARY, DONE, REFUSED, USER, runs, until
+from lab.loopback import BINARY, CONFIG, DONE, REFUSED, USER, runs, until
 
 RENAME = ("[role web]", "[role shop]")
 
@@ -238,6 +238,81 @@ def test_a_reservation_key_changes_only_while_the_role_is_stopped(hosts):
     said(hosts.alpha.ask("stop", "web"))
     until(lambda: role(beta, "web")["vote"]["holder"] is None, "alpha has released web")
     reload(beta)
+
+
+# --- a start without the applied copy
+
+
+def end_and_lose_the_copy(member, *more):
+    """As after a reboot of a host whose daemon may not write beside its configuration."""
+    member.end()
+    for name in ("failoverd.ini.applied", "run/running.ini", *more):
+        (member.path / name).unlink(missing_ok=True)
+
+
+def assert_does_not_start(member, reason):
+    member.start()
+    until(lambda: member.process.poll() is not None or member.status(), "it starts or exits")
+    assert member.process.poll() == CONFIG
+    assert reason in member.log and f"empty file {member.path}/state/force" in member.log
+    member.process = None
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize("lost", [(), ("state/running.ini", "state/applied")])
+def test_a_start_without_a_copy_is_judged_by_the_stored_voters(hosts, lost):
+    alpha, beta = hosts.start().cluster.nodes
+    hosts.edit(beta, (alpha.section(), ""), ("alpha, beta", "beta"))
+    assert "no longer lists voter alpha" in reload(beta, expected=REFUSED)
+    end_and_lose_the_copy(beta, *lost)
+    assert_does_not_start(beta, f"lists {'a member' if lost else 'alpha'}, which is one of the vot")
+    hosts.edit(beta, ("20s", "21s"))
+    beta.start().ready()
+    assert hosts.is_undisturbed()
+
+
+def test_a_start_without_a_copy_refuses_what_could_run_twice_until_it_is_forced(hosts):
+    beta = hosts.start().beta
+    hosts.edit(beta, RENAME, ("= app", "= job"), (" app]", " job]"), (base.DIGEST_KEY, "5a" * 16))
+    end_and_lose_the_copy(beta)
+    assert_does_not_start(beta, "could run twice")
+    said(hosts.alpha.ask("stop", "web"))
+    (beta.path / "state/force").touch()
+    assert role(beta.start().ready(), "shop") and not (beta.path / "state/force").exists()
+
+
+def test_a_start_without_a_copy_keeps_a_node_that_is_still_to_be_fenced(hosts):
+    fences = [
+        f"[fence {name}]\nagent = command\noff = /bin/false\nis_off = /bin/false\n"
+        for name in ("alpha", "beta")
+    ]
+    alpha, beta = hosts.start(fenced_by(fences)).cluster.nodes
+    until(lambda: role(beta, "web")["vote"]["holder"] == "alpha", "beta has voted")
+    alpha.kill()
+    hosts.edit(beta, (alpha.section(), ""), (fences[0], ""), ("alpha, beta", "beta"))
+    end_and_lose_the_copy(beta, "state/running.ini")
+    assert_does_not_start(beta, "may still run a role and has not been fenced")
+
+
+def test_a_start_without_a_copy_keeps_a_renamed_role_stopped(hosts):
+    said(hosts.start().alpha.ask("stop", "web"))
+    for member in hosts.cluster.members:
+        until(lambda m=member: role(m, "web")["wanted"] == "stopped", "each member knows")
+    for member in hosts.cluster.members:
+        end_and_lose_the_copy(member)
+        hosts.edit(member, RENAME)
+    hosts.cluster.start().settle()
+    assert role(hosts.alpha, "shop")["wanted"] == "stopped" and len(hosts.starts()) == 1
+
+
+def test_a_crash_without_a_copy_applies_no_refused_edit(hosts):
+    alpha, beta = hosts.start().cluster.nodes
+    hosts.edit(beta, (alpha.section(), ""), ("alpha, beta", "beta"))
+    (beta.path / "failoverd.ini.applied").unlink()
+    os.kill(beta.worker, signal.SIGKILL)
+    until(lambda: "which is one of the voters" in beta.log, "the next worker refuses")
+    hosts.edit(beta)
+    assert beta.ready() and hosts.is_undisturbed()
 
 
 # --- what applies no edit
