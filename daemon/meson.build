@@ -190,6 +190,7 @@ command_sources = files(
   'cli/check/takeover.c',
   'cli/check/timing.c',
   'cli/check/trial.c',
+  'cli/check/watchdog.c',
   'cli/check/witness_trial.c',
   'cli/clear.c',
   'cli/commands.c',

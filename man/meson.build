@@ -41,6 +41,7 @@ manuals = files(
   'failoverd-security.7.md',
   'failoverd-status.5.md',
   'failoverd-tutorial.7.md',
+  'failoverd-watchdog.7.md',
   'failoverd-web.8.md',
   'failoverd-windows.7.md',
   'failoverd-witness.7.md',

@@ -14,6 +14,7 @@
 #include "daemon/cli/base/paint.h"
 #include "daemon/cli/check/check.h"
 #include "daemon/cli/check/cluster.h"
+#include "daemon/cli/check/watchdog.h"
 #include "daemon/cli/rollout/diff.h"
 #include "daemon/cli/rollout/judge.h"
 #include "daemon/main/host.h"
@@ -24,6 +25,8 @@ static const struct cli_option all_option = {.name = "--all",
                                              .help = "every member; for why, every role"};
 static const struct cli_option file_only_option = {
     .name = "--file-only", .help = "check only the configuration; works on any machine"};
+static const struct cli_option fire_option = {
+    .name = "--fire-watchdog", .help = "RESET this host by its watchdog, and record the time"};
 static const struct cli_option html_option = {.name = "--html",
                                               .help = "print the report as an HTML page"};
 static const struct cli_option timing_option = {
@@ -336,6 +339,16 @@ static enum exit_code run_check(const struct options *options)
 	                                 : options->json                      ? CHECK_JSON
 	                                                                      : CHECK_TEXT;
 
+	if (option_is_set(options, &fire_option))
+		return format != CHECK_TEXT || option_is_set(options, &all_option) ||
+		               option_is_set(options, &timing_option) ||
+		               option_is_set(options, &file_only_option)
+		           ? command_misused(
+				 options,
+				 "--fire-watchdog cannot be combined with other checks or formats")
+		           : check_fire_watchdog(options);
+	if (options->force)
+		return command_misused(options, "--force only confirms --fire-watchdog");
 	if (format == CHECK_HTML && options->json)
 		return command_misused(options, "--json cannot be combined with --html");
 	if (option_is_set(options, &timing_option) &&
@@ -358,12 +371,13 @@ static enum exit_code run_check(const struct options *options)
 const struct subcommand command_check = {
     .name = "check",
     .options = {&all_option, &file_only_option, &option_json, &html_option, &timing_option,
-                HOST_OPTIONS},
+                &fire_option, &option_force, HOST_OPTIONS},
     .run = run_check,
     .summary = "check the configuration and this host, or all members",
     .details =
 	"Reports every mistake in the configuration, what this host lacks to run it, and the "
-	"worst-case failover time. Changes nothing. With --all, the daemon asks every member, and "
+	"worst-case failover time. Only --fire-watchdog changes anything. With --all, the daemon "
+        "asks every member, and "
 	"compares clocks, configurations and networks.\nExit code 0: ready, perhaps with warnings; "
 	"1: this host lacks something; 5: the configuration or the key cannot be used.",
 };

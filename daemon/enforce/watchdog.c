@@ -61,10 +61,11 @@ static void end_trouble(struct watchdog_feeder *feeder)
 		log_message(
 		    feeder, LEVEL_INFO,
 		    "watchdog: %s (%s), resets this host %s after it was last fed; armed while "
-		    "this node owns a role%s",
+		    "this node owns a role%s%s%s",
 		    feeder->device.path, feeder->facts.identity,
 		    span_string(feeder->policy.timeout).text,
-		    feeder->use == USE_WHEN_NEEDED ? " that only a stop command ends" : "");
+		    feeder->use == USE_WHEN_NEEDED ? " that only a stop command ends" : "",
+		    feeder->facts.basis[0] != '\0' ? "; " : "", feeder->facts.basis);
 	else if (feeder->trouble[0] != '\0')
 		log_message(feeder, LEVEL_INFO, "watchdog: %s works again", feeder->device.path);
 	feeder->proven = true;

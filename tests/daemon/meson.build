@@ -40,6 +40,7 @@ daemon_tests = {
     'reboot': ['own'],
     'wakeup': ['portable'],
     'watchdog_device': [],
+    'watchdog_pace': ['pure'],
   },
   'state': {
     'state_file': ['pure', 'portable'],

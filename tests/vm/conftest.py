@@ -4,6 +4,7 @@
 import os
 import pathlib
 import shutil
+import subprocess
 import sys
 
 import pytest
@@ -37,9 +38,10 @@ def made(name, tmp_path):
     if not (build / name).exists():
         pytest.skip(f"tests/vm/run has not built {name}: is there a failoverd to put into it?")
 
-    def make(scenario):
-        return Machine(str(build / "kernel"), str(build / name), scenario, str(tmp_path))
+    def make(scenario, initrd=build / name, **options):
+        return Machine(str(build / "kernel"), str(initrd), scenario, str(tmp_path), **options)
 
+    make.initrd = build / name
     return make
 
 
@@ -53,3 +55,20 @@ def machine(tmp_path):
 def cluster(tmp_path):
     """A machine in which a whole cluster lives."""
     return made("initrd-cluster", tmp_path)
+
+
+@pytest.fixture
+def scripted(cluster, tmp_path):
+    """The same machine with this hardware, and with a shell script as its first program."""
+
+    def make(hardware, script):
+        (tmp_path / "init").write_text(f"#!/busybox sh\n{script}")
+        (tmp_path / "init").chmod(0o755)
+        more = subprocess.check_output(
+            ["cpio", "--quiet", "-o", "-H", "newc"], input=b"init\n", cwd=tmp_path
+        )
+        # The kernel unpacks one archive over the other.
+        (tmp_path / "initrd").write_bytes(cluster.initrd.read_bytes() + more)
+        return cluster("", tmp_path / "initrd", hardware=hardware)
+
+    return make

@@ -12,14 +12,18 @@ import threading
 import time
 
 QEMU = "qemu-system-x86_64"
-BOOT_SECONDS = 120
+#: The processor is emulated, and the host may be busy.
+BOOT_SECONDS = 400
+#: Leave out what only costs time.
+QUICK = "mitigations=off apparmor=0 audit=0 no_timer_check init_on_alloc=0 cryptomgr.notests"
 EVENTS = {"WATCHDOG", "RESET", "SHUTDOWN"}
 
 
 class Machine:
-    """Starts on entering, ends on leaving the context. Neither disk nor network."""
+    """Starts on entering, ends on leaving the context. It has no network. `hardware` has
+    the options of QEMU for its board and its devices."""
 
-    def __init__(self, kernel, initrd, scenario, place):
+    def __init__(self, kernel, initrd, scenario, place, hardware=("-device", "i6300esb")):
         self.news = queue.Queue()
         self.lines = []
         self.place = place
@@ -32,17 +36,16 @@ class Machine:
             "-accel",
             "tcg",
             "-m",
-            "192",
+            "256",
             "-kernel",
             kernel,
             "-initrd",
             initrd,
             "-append",
-            f"console=ttyS0 quiet panic=0 scenario={scenario}",
+            f"console=ttyS0 quiet panic=0 {QUICK} scenario={scenario}",
             "-serial",
             "stdio",
-            "-device",
-            "i6300esb",
+            *hardware,
             "-action",
             "watchdog=reset",
             "-no-reboot",

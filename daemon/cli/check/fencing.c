@@ -18,6 +18,7 @@
 #include "config/text.h"
 #include "config/watchdog.h"
 #include "daemon/cli/base/document.h"
+#include "daemon/cli/check/watchdog.h"
 #include "daemon/enforce/address_lifetime.h"
 #include "daemon/enforce/gatekeeper.h"
 #include "daemon/fence/agent.h"
@@ -26,7 +27,6 @@
 #include "daemon/platform/gate.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/service_check.h"
-#include "daemon/platform/watchdog.h"
 
 /* --- self-fencing: each probe describes its layer in `text`, or says why it is unavailable */
 
@@ -76,7 +76,7 @@ static enum code probe_lifetime(const struct config *config, bool daemon_runs, s
 
 static enum code probe_watchdog(const struct config *config, bool daemon_runs, struct error *text)
 {
-	struct watchdog_facts facts;
+	bool is_running = false;
 	struct span timeout;
 	enum code code;
 
@@ -94,16 +94,12 @@ static enum code probe_watchdog(const struct config *config, bool daemon_runs, s
 	}
 	code = watchdog_fit(config->setup.timing, config->watchdog_timeout, &timeout, text);
 	if (code == CODE_OK)
-		code = platform_watchdog_query(config->watchdog_device, &facts, text);
-	if (code != CODE_OK)
-		return code;
-	(void)error_set(text, CODE_OK, "%s (%s) with %s%s", config->watchdog_device, facts.identity,
-	                span_string(timeout).text,
-	                facts.is_running && !daemon_runs
-	                    ? "; the watchdog is armed although the daemon is not running: another "
-	                      "program may be using it"
-	                    : "");
-	return CODE_OK;
+		code = check_watchdog_device(config, timeout, &is_running, text);
+	if (code == CODE_OK && is_running && !daemon_runs)
+		text_append(text->text, sizeof text->text,
+		            "; the watchdog is armed although the daemon is not running: another "
+		            "program may be using it");
+	return code;
 }
 
 /* Reports the fallback layers from the daemon's status: only a running daemon knows which of them

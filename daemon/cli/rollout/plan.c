@@ -13,9 +13,11 @@
 #include "config/digest.h"
 #include "config/local.h"
 #include "config/replicated.h"
+#include "config/watchdog.h"
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
+#include "daemon/cli/check/watchdog.h"
 #include "daemon/cli/rollout/diff.h"
 #include "daemon/cli/rollout/judge.h"
 #include "daemon/cli/rollout/preview.h"
@@ -463,6 +465,21 @@ static const char *find_obstacle(const cJSON *status)
 	return NULL;
 }
 
+/* Returns whether the next worker would refuse a required watchdog that the current one uses, and
+ * so give up every role. The current one may be a version that believes the device more. */
+static bool loses_watchdog(const struct config *after, const cJSON *status, struct error *why)
+{
+	const cJSON *watchdog = json_get(status, "watchdog");
+	struct span timeout;
+
+	return after->watchdog == USE_REQUIRED && json_string(watchdog, "identity", NULL) != NULL &&
+	       json_string(watchdog, "error", "")[0] == '\0' &&
+	       watchdog_fit(after->setup.timing, after->watchdog_timeout, &timeout, why) ==
+	           CODE_OK &&
+	       check_watchdog_device(after, timeout, NULL, why) != CODE_OK &&
+	       (why->code == CODE_INVALID || why->code == CODE_UNSUPPORTED);
+}
+
 enum code reload_plan_make(struct reload_plan *plan, const struct options *options,
                            struct config *after, unsigned objections, struct error *error)
 {
@@ -478,6 +495,8 @@ enum code reload_plan_make(struct reload_plan *plan, const struct options *optio
 	if (code != CODE_OK)
 		return code;
 	plan->obstacle = find_obstacle(status);
+	if (plan->obstacle == NULL && loses_watchdog(after, status, &plan->watchdog))
+		plan->obstacle = plan->watchdog.text;
 	if (after->setup.self != NO_MEMBER)
 		fill(plan, options, after, status);
 	cJSON_Delete(status);

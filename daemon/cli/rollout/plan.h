@@ -15,8 +15,9 @@
 #include "daemon/main/options.h"
 
 struct reload_plan {
-	bool is_current;      /* the daemon has this configuration already */
-	const char *obstacle; /* why no new worker could replace the current one, or NULL */
+	bool is_current;       /* the daemon has this configuration already */
+	const char *obstacle;  /* why no new worker could replace the current one, or NULL */
+	struct error watchdog; /* `obstacle` may point to this text */
 	struct edit_verdict verdict;
 	struct buffer others;  /* a line for each objection after the first */
 	struct buffer changes; /* a line for each change, or "nothing changes" */

@@ -3,6 +3,7 @@
 platform_sources = files(
   '../blocking.c',
   '../common.c',
+  '../watchdog_pace.c',
   'address.c',
   'address_check.c',
   'announce.c',
@@ -54,6 +55,7 @@ platform_sources = files(
   'systemd_unit.c',
   'users.c',
   'watchdog.c',
+  'watchdog_fire.c',
 )
 # A sanitizer traces the process to find leaks, and runs a program to name functions.
 platform_sources += custom_target('worker_calls.c', input: 'worker_calls.txt',

@@ -61,6 +61,12 @@ void platform_watchdog_abandon(struct watchdog_device *device)
 	assert(!device->is_open);
 }
 
+enum code platform_watchdog_fire(const char *path, struct error *error)
+{
+	(void)path;
+	return refuse(error);
+}
+
 /* Rebooting. Each call that may hang runs in its own thread, which is abandoned if it does. */
 
 enum { NS_PER_MS = 1000000, WORDS_BYTES = 512 };
