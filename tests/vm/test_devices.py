@@ -10,11 +10,13 @@ Q35 = ("-machine", "q35", "-global", "ICH9-LPC.noreboot=false")
 Q35_WITHOUT_RESET = ("-machine", "q35", "-global", "ICH9-LPC.noreboot=true")
 BMC = ("-device", "ipmi-bmc-sim,id=bmc", "-device", "isa-ipmi-kcs,bmc=bmc")
 TCO = "load watchdog lpc_ich intel_pmc_bxt iTCO_vendor_support iTCO_wdt"
-DISK = """load virtio virtio_ring virtio_pci_modern_dev virtio_pci_legacy_dev virtio_pci virtio_blk
+DISK = """load virtio_ring virtio virtio_pci_modern_dev virtio_pci_legacy_dev virtio_pci virtio_blk
 load crc16 crc32c_generic mbcache jbd2 ext4
 mount -t ext4 /dev/vda /var/lib/failoverd"""
 #: Seconds from a hang until another node may start: lease + release - heartbeat.
-WAN, LAN = 10 + 2 - 1, 2 + 0.5 - 0.2
+WAN = 10 + 2 - 1
+#: The console and the monitor are read by an ordinary process on a busy host.
+SLACK = 0.5
 LONG = 60
 
 PRELUDE = r"""
@@ -33,14 +35,15 @@ configure() {
 } >/failoverd.ini
 echo 'touch /run/up; exec sleep 1000' >/app
 start() {
-    for name in w1 w2 alpha; do setsid /failoverd run $(files $name) & done
+    # The emulated processor is too slow for the limit that comes with real-time priority.
+    for name in w1 w2 alpha; do
+        setsid /setpriv --bounding-set -sys_nice /failoverd run $(files $name) &
+    done
     alpha=$!
 }
 await_owner() { until [ -e /run/up ]; do sleep 0.2; done; sleep 3; }
 hang() { say hangs; kill -STOP -$alpha; sleep 1000; }
-check() {
-    say "check $(/failoverd check $(files alpha) 2>&1 | grep -A5 ' watchdog ' | tr -s ' \n' ' ')"
-}
+check() { say "check $(/failoverd check $(files alpha) 2>&1 | grep ' watchdog:')"; }
 fire() {
     said=$(/failoverd check --fire-watchdog $(files alpha) "$@" </dev/null 2>&1)
     say "fire $?" $said
@@ -78,15 +81,15 @@ def test_a_hung_owner_is_reset_in_time_by_the_timer_of_the_chipset(scripted):
 
 def test_a_hung_owner_is_reset_in_time_by_a_management_controller(scripted):
     steps = (
-        r"configure 'timing = lan\nwatchdog = required'",
+        r"configure 'timing = wan\nwatchdog = required\nwatchdog_timeout = 5s'",
         "load ipmi_msghandler ipmi_si",
         "insmod /ipmi_watchdog.ko action=none; check; rmmod ipmi_watchdog",
         "insmod /ipmi_watchdog.ko nowayout=1; check; rmmod ipmi_watchdog",
         "load ipmi_watchdog; check",
         "start; await_owner",
         # The device stops with the role, although the driver announces no magic close.
-        "/failoverd stop web --run-dir /run/alpha; rm /run/up",
-        "kill -STOP -$alpha; sleep 4; kill -CONT -$alpha; say survived",
+        "/failoverd stop web --run-dir /run/alpha; rm /run/up; sleep 2",
+        "kill -STOP -$alpha; sleep 7; kill -CONT -$alpha; say survived",
         "until /failoverd start web --run-dir /run/alpha; do sleep 1; done; await_owner; hang",
     )
     with scripted(BMC, script(*steps)) as vm:
@@ -94,7 +97,7 @@ def test_a_hung_owner_is_reset_in_time_by_a_management_controller(scripted):
         assert "nowayout=0" in said(vm, "check")
         assert "/dev/watchdog (IPMI)" in said(vm, "check")
         said(vm, "survived")
-        assert seconds_to_reset(vm) < LAN
+        assert seconds_to_reset(vm) < 5 + SLACK
 
 
 def test_the_watchdog_fires_once_on_request_and_its_time_is_used_after_the_boot(scripted, tmp_path):

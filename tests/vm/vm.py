@@ -89,6 +89,7 @@ class Machine:
         for line in self.process.stdout:
             text = line.decode(errors="replace").strip()
             self.lines.append(text)
+            print(text)  # pytest shows it if the test fails
             found = re.search(r"guest (\d+) (.*)", text)
             if found:
                 self.news.put((time.monotonic(), "says", found.group(2), int(found.group(1))))
