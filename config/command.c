@@ -11,6 +11,7 @@
 #include <stddef.h>
 #include <string.h>
 
+#include "config/redact.h"
 #include "config/text.h"
 #include "config/value.h"
 
@@ -226,13 +227,26 @@ static bool is_assignment(const char *word)
 	return length > 0 && word[length] == '=';
 }
 
+/* Returns the current word for a message, without its secrets. */
+static struct excerpt shown_word(const struct scan *scan, const char *word)
+{
+	struct command so_far = scan->command;
+	struct redaction redaction;
+	char text[CONFIG_COMMAND_BYTES];
+	so_far.word_count++;
+	memcpy(text, word, strlen(word) + 1);
+	secrets_in_command(&so_far, redaction_begin(&redaction, text));
+	redaction_end(&redaction);
+	return excerpt_of(text);
+}
+
 static enum code check_word(const struct scan *scan, const char *word, struct error *error)
 {
 	if (scan->shell != NULL)
 		return error_set(error, CODE_INVALID,
 		                 "the %s in '%s' has no meaning here, because no shell reads the "
 		                 "command; put it in quotes, or write /bin/sh -c \"...\"",
-		                 scan->shell, excerpt_of(word).text);
+		                 scan->shell, shown_word(scan, word).text);
 	if (scan->command.word_count == 0 && !scan->is_list && is_assignment(word))
 		return error_set(error, CODE_INVALID,
 		                 "'%.*s' would set a variable in a shell, but no shell reads the "
@@ -245,7 +259,7 @@ static enum code check_word(const struct scan *scan, const char *word, struct er
 			? "'%s' is not an absolute path; write C:/DIRECTORY/PROGRAM, "
 			  "or put it in single quotes, which keep a backslash"
 			: "'%s' is not an absolute path; commands are not looked up in PATH",
-		    excerpt_of(word).text);
+		    shown_word(scan, word).text);
 	return CODE_OK;
 }
 
@@ -258,18 +272,18 @@ static void doubt_word(const struct scan *scan, const char *word, struct error *
 		(void)error_set(doubt, CODE_INVALID,
 		                "'%s' contains a character that only looks like %s; retype the "
 		                "character, or put the word in quotes if it is intended",
-		                excerpt_of(word).text, scan->lookalike);
+		                shown_word(scan, word).text, scan->lookalike);
 	else if (scan->lost_backslash)
 		(void)error_set(doubt, CODE_INVALID,
 		                "a backslash in '%s' was read as an escape character and removed; "
 		                "to keep the backslash, put the word in single quotes",
-		                excerpt_of(word).text);
+		                shown_word(scan, word).text);
 	else if (scan->suspect != NULL)
 		(void)error_set(doubt, CODE_INVALID,
 		                "the %s in '%s' is passed to the program unchanged, because no "
 		                "shell reads the command; put the word in single quotes if that is "
 		                "intended, or write /bin/sh -c '...'",
-		                scan->suspect, excerpt_of(word).text);
+		                scan->suspect, shown_word(scan, word).text);
 }
 
 static enum code add_word(struct scan *scan, struct error *doubt, struct error *error)
@@ -442,7 +456,7 @@ static bool fits_single_quotes(const char *word)
 	       strstr(word, "\t;") == NULL;
 }
 
-static void quote_word(struct text *out, const char *word)
+void command_format_word(const char *word, struct text *out)
 {
 	if (is_bare(word)) {
 		text_add(out, word);
@@ -464,7 +478,7 @@ bool command_format(const struct command *command, struct text *out)
 	for (uint8_t i = 0; i < command->word_count; i++) {
 		if (i > 0)
 			text_add_char(out, ' ');
-		quote_word(out, word);
+		command_format_word(word, out);
 		word += strlen(word) + 1;
 	}
 	return command->word_count > 0;

@@ -50,6 +50,8 @@ const char *assignment_value(const char *word);
 
 struct text;
 
+/* Appends a word, quoted if value_command needs quotes. */
+void command_format_word(const char *word, struct text *out);
 /* Appends the words of the command to `out`, quoted where value_command needs quotes. Returns false
  * if the command is not set. */
 bool command_format(const struct command *command, struct text *out);

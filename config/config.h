@@ -173,6 +173,9 @@ struct config_resource {
 	struct span penalty_wait;        /* setup_role.penalty_wait, for this resource alone */
 	uint16_t probe_weight;           /* the node's penalty while a probe fails; 0: no ranking */
 	bool probe_standby;              /* the probes also run while the resource is down */
+	char probe_ca[CONFIG_PATH_BYTES]; /* the authorities that probes trust; "": the host's */
+	bool probe_trusts_any;            /* probe_verify = no */
+	bool allows_secret_arguments;     /* see exposure.h */
 	bool probe_lease;        /* the role keeps its lease only while the probes succeed */
 	bool restart_dependents; /* a restart restarts dependents; see needs_restarted_by */
 	bool has_needs;          /* false: the resource needs all that precede it in the role */
@@ -234,6 +237,7 @@ struct config_resource {
 	struct span ttl;
 	char tsig_key[CONFIG_PATH_BYTES]; /* signs updates; excludes `keytab`; may be "" */
 	char keytab[CONFIG_PATH_BYTES];
+	bool allows_unsigned; /* updates may be sent without either key */
 	/* For type = route: exactly one of the two is set; see route.h. */
 	char route[CONFIG_ROUTE_BYTES], rule[CONFIG_ROUTE_BYTES];
 	/* For type = health_port: the TCP port. */
@@ -297,6 +301,7 @@ struct config_probe {
 	uint8_t resource; /* the probed resource, as an index into config.resources */
 	enum probe_kind kind;
 	struct command words; /* the words that follow the kind in the probe's line */
+	bool is_inherited;    /* not from the file: see daemon/state/inherited.h */
 };
 
 /* Something that should be the same on all nodes of a role. Exactly one subject is set: file, glob,
@@ -345,7 +350,8 @@ struct config {
 	struct span notify_timeout;   /* a notify command is killed after this time */
 	struct command hook;          /* see hook_command; runs as notify_user */
 	struct span hook_timeout;
-	struct command secret_files; /* variables of every notify and hook, "NAME=/path" each */
+	struct command secret_files;  /* variables of every notify and hook, "NAME=/path" each */
+	bool allows_secret_arguments; /* applies to every section; see exposure.h */
 	/* The commands of retired roles keep the user and secret files of their old file: the
 	 * starter permits no other combination. */
 	char retired_notify_user[NAME_BYTES];

@@ -4,7 +4,7 @@
  * and roles see print.h.
  *
  * Anyone who has the digest of a command can test guesses at a password in the command. So private
- * values (redact.h) leave the host only through digest_keyed. The key for that is `digest_key` in
+ * values (private.h) leave the host only through digest_keyed. The key for that is `digest_key` in
  * the file itself, so only users who could read the values have the key. The key of a pair of
  * members would not do: the other member has that key, and a third member cannot compare two such
  * digests, as a voter must. Without a key, private values are left out.

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "config/digest.h"
+#include "config/exposure.h"
 #include "config/option.h"
 #include "config/reload.h"
 #include "config/replicated.h"
@@ -565,6 +566,11 @@ static bool lacks_program(const struct edit *edit, struct edit_verdict *verdict)
 	return false;
 }
 
+static bool adds_exposure(const struct edit *edit, struct edit_verdict *verdict)
+{
+	return exposure_is_new(edit->before, edit->after, edit->has_dns_client, &verdict->why);
+}
+
 /* --- the order of the members; see proto/explain/reload_order.h */
 
 /* The reason why a member has to wait with switching: a resource that is up on that member. */
@@ -704,6 +710,7 @@ static struct edit_verdict judge_from(const struct edit *edit, unsigned objectio
 	    {EDIT_NEEDS_FORCE, lists_retired_key},
 	    {EDIT_NEEDS_FORCE, loses_in_sync_set},
 	    {EDIT_NEEDS_FORCE, loses_stop},
+	    {EDIT_NEEDS_FORCE, adds_exposure},
 	    {EDIT_TOO_EARLY, is_too_early},
 	    {EDIT_DEADLOCK, is_deadlock},
 	    {EDIT_OUTAGE, causes_outage},

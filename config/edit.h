@@ -57,6 +57,7 @@ struct edit {
 	bool is_stray[CONFIG_RESOURCES_MAX];
 	/* For each resource of `after`: its program is missing on this host. */
 	bool lacks_program[CONFIG_RESOURCES_MAX];
+	bool has_dns_client; /* this host's system signs DNS updates; see exposure.h */
 	/* An error that names a retired key which `after` lists, if any. */
 	struct error retired_key;
 };

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "config/print.h"
+#include "config/redact.h"
 #include "config/text.h"
 
 static void remove_at(struct findings *findings, unsigned at)
@@ -59,8 +60,10 @@ static void add(struct findings *findings, bool is_error, unsigned line, const c
                 va_list args)
 {
 	struct finding *finding = place(findings, is_error, line);
-	if (finding != NULL)
-		vsnprintf(finding->text, sizeof finding->text, format, args);
+	if (finding == NULL)
+		return;
+	vsnprintf(finding->text, sizeof finding->text, format, args);
+	redact_evident(finding->text); /* findings quote the file, and reach the log */
 }
 
 void findings_error(struct findings *findings, unsigned line, const char *format, ...)

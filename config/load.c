@@ -13,6 +13,7 @@
 #include "config/command.h"
 #include "config/digest.h"
 #include "config/draft.h"
+#include "config/exposure.h"
 #include "config/fence.h"
 #include "config/field.h"
 #include "config/follow.h"
@@ -351,6 +352,7 @@ static void check_rules(const struct draft *draft)
 		config_rules_apply(draft, tables[i], NULL);
 	for (enum resource_type i = 0; i < RESOURCE_TYPES; i++)
 		config_rules_apply(draft, type_at(i)->rules, &i);
+	exposure_warn(draft);
 }
 
 static void find_self(struct config *config, const struct public_key *self)

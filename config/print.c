@@ -14,6 +14,7 @@
 #include "config/field.h"
 #include "config/local.h"
 #include "config/option.h"
+#include "config/private.h"
 #include "config/probe.h"
 #include "config/redact.h"
 #include "config/resource_type.h"
@@ -69,11 +70,14 @@ static void write_rest(struct printer *printer, const struct config *config, con
 }
 
 static void write_value(struct printer *printer, const struct config *config, enum value_kind kind,
-                        const char *value)
+                        const char *name, const char *value)
 {
 	struct text redacted;
 	text_clear(&redacted);
-	const bool hides = printer->audience == FOR_OTHERS && redact_value(kind, value, &redacted);
+	const bool hides =
+	    printer->audience == FOR_OTHERS
+		? private_omit_from_value(kind, value, &redacted)
+		: printer->audience == FOR_READERS && redact_value(kind, name, value, &redacted);
 	write_rest(printer, config, value, hides ? redacted.bytes : NULL);
 }
 
@@ -84,7 +88,7 @@ static void write_options(struct printer *printer, const struct config *config, 
 	while (option_next(options, &name, &value)) {
 		write_text(printer, before);
 		write_text(printer, name);
-		write_value(printer, config, VALUE_PARAMETER, value);
+		write_value(printer, config, VALUE_PARAMETER, name, value);
 	}
 }
 
@@ -97,7 +101,9 @@ static void write_probes(struct printer *printer, const struct config *config, u
 		text_clear(&redacted);
 		probe_format(probe, &value);
 		const bool hides =
-		    printer->audience == FOR_OTHERS && redact_probe(probe, &redacted);
+		    printer->audience == FOR_OTHERS
+			? private_omit_from_probe(probe, &redacted)
+			: printer->audience == FOR_READERS && redact_probe(probe, &redacted);
 		write_text(printer, "probe");
 		write_rest(printer, config, value.bytes, hides ? redacted.bytes : NULL);
 	}
@@ -145,7 +151,7 @@ static void write_keys(struct printer *printer, const struct config *config, enu
 		if (printer->omits_defaults && usual != NULL && strcmp(value.bytes, usual) == 0)
 			continue;
 		write_text(printer, row->key);
-		write_value(printer, config, row->value, value.bytes);
+		write_value(printer, config, row->value, "", value.bytes);
 	}
 }
 
@@ -156,7 +162,7 @@ static void write_locals(struct printer *printer, const struct config *config, u
 		write_text(printer, schema_row(local->row)->key);
 		write_text(printer, ".");
 		write_text(printer, config->setup.members[local->member].name);
-		write_value(printer, config, schema_row(local->row)->value,
+		write_value(printer, config, schema_row(local->row)->value, "",
 		            config->local_values + local->value);
 	}
 }
@@ -251,7 +257,7 @@ enum code config_print(const struct config *config, char *out, size_t size, size
 	return CODE_OK;
 }
 
-/* Printing with private values redacted. */
+/* Printing without secrets. */
 
 /* A printed line has room for the key of a parameter and its value. */
 enum { LINE_BYTES = 2 * CONFIG_LINE_BYTES };
@@ -287,8 +293,9 @@ void config_list_redacted(const struct config *config,
 {
 	struct lister lister = {.take = take, .context = context};
 
-	config_write(config, &(struct printer){
-				 .write = write_piece, .context = &lister, .audience = FOR_OTHERS});
+	config_write(
+	    config,
+	    &(struct printer){.write = write_piece, .context = &lister, .audience = FOR_READERS});
 }
 
 bool config_lacks_digest_key(const struct config *config)

@@ -22,8 +22,8 @@ struct sink {
 enum code config_print(const struct config *config, char *out, size_t size, size_t *length,
                        struct error *error);
 
-/* Calls `take` for each printed line, without the newline, as other hosts may see it: private
- * values (redact.h) are hidden, and their line ends in a keyed digest if there is a digest_key. */
+/* Calls `take` for each printed line, without the newline, as people and other hosts may see it:
+ * secrets (secret.h) are hidden, and their line ends in a keyed digest if there is a digest_key. */
 void config_list_redacted(const struct config *config,
                           void (*take)(void *context, const char *line), void *context);
 
@@ -31,9 +31,9 @@ void config_list_redacted(const struct config *config,
  * of a digest_key. */
 bool config_lacks_digest_key(const struct config *config);
 
-/* Who may see a digest. With FOR_OTHERS, private values count only as config_list_redacted shows
- * them. */
-enum audience { FOR_THIS_HOST, FOR_OTHERS };
+/* Who may see the printed form. Digests FOR_OTHERS omit private values (private.h); FOR_READERS is
+ * the form of config_list_redacted, and is not for digests. */
+enum audience { FOR_THIS_HOST, FOR_OTHERS, FOR_READERS };
 
 /* Hashes of the printed form, by which members notice that their files differ. Order of keys,
  * comments and blanks do not count. Neither do keys at their default, so a version that adds a key

@@ -83,8 +83,7 @@ static enum code take_endpoint(const char *text, struct probe_question *question
 	return take_place(text, 0, question, error);
 }
 
-/* Parses a probe's URL. A user name or password is refused, because any user of the host can list
- * the arguments of a process. */
+/* Parses a probe's URL. A user name or password is refused, because a probe does not log in. */
 static enum code take_url(const char *text, struct probe_question *question, struct error *error)
 {
 	static const struct {
@@ -100,8 +99,8 @@ static enum code take_url(const char *text, struct probe_question *question, str
 		               text + begin);
 		if (strchr(place, '@') != NULL)
 			return error_set(error, CODE_INVALID,
-			                 "the probe's URL contains a user name or password, which "
-			                 "every user of the host could read; use an exec probe "
+			                 "the probe's URL contains a user name or password, but "
+			                 "an http probe does not log in; use an exec probe "
 			                 "with a program that reads the password from a file");
 		question->url = text;
 		return take_place(place, schemes[i].port, question, error);
@@ -261,8 +260,7 @@ static const struct kind {
                     true},
 };
 
-/* Returns the name of a probe kind, such as "tcp" or "http". */
-static const char *probe_word(enum probe_kind kind)
+const char *probe_word(enum probe_kind kind)
 {
 	return kinds[kind].word;
 }
@@ -365,20 +363,82 @@ enum code probe_parse(const char *text, struct config_probe *probe, struct error
 	return CODE_OK;
 }
 
+bool probe_takes_input(const struct config_probe *probe)
+{
+	return probe->kind == PROBE_HTTP || probe->kind == PROBE_TLS;
+}
+
+/* `ca` is "" for the authorities of the host. */
+static void command_for_input(enum probe_kind kind, const char *ca, bool trusts_any,
+                              struct command *command)
+{
+	command_begin_self(command, "probe", probe_word(kind));
+	command_add(command, "-");
+	if (trusts_any) {
+		command_add(command, "--no-verify");
+	} else if (ca[0] != '\0') {
+		command_add(command, "--ca");
+		command_add(command, ca);
+	}
+}
+
 void probe_command(const struct config_probe *probe, struct command *command)
 {
+	if (probe_takes_input(probe)) {
+		command_for_input(probe->kind, "", false, command);
+		return;
+	}
 	memset(command, 0, sizeof *command);
 	if (probe->kind != PROBE_EXEC) {
 		command_add(command, COMMAND_SELF);
 		command_add(command, "internal");
 		command_add(command, "probe");
-		command_add(command, "--"); /* a text to match may begin with a dash */
+		command_add(command, "--"); /* no word is taken for an option */
 		command_add(command, probe_word(probe->kind));
 	}
 	assert(command->length + probe->words.length <= CONFIG_COMMAND_BYTES);
 	memcpy(command->words + command->length, probe->words.words, probe->words.length);
 	command->length = (uint16_t)(command->length + probe->words.length);
 	command->word_count = (uint8_t)(command->word_count + probe->words.word_count);
+}
+
+static bool role_has_address(const struct config *config, const struct config_role *role,
+                             const struct address *address)
+{
+	for (uint8_t i = 0; i < role->resource_count; i++)
+		if (memcmp(&config->resources[role->resources[i]].address, address,
+		           sizeof *address) == 0)
+			return true;
+	return false;
+}
+
+/* A role's own server rarely has a certificate for the role's address, on whichever node it is. */
+static bool asks_own_role(const struct config *config, const struct config_probe *probe)
+{
+	struct probe_question question;
+	struct address address;
+	if (probe_read(probe, &question, &(struct error){0}) != CODE_OK ||
+	    !address_read(question.host, &address))
+		return false;
+	for (uint8_t r = 0; r < config->setup.role_count; r++) {
+		const struct config_role *role = &config->roles[r];
+		if (memchr(role->resources, probe->resource, role->resource_count) != NULL &&
+		    role_has_address(config, role, &address))
+			return true;
+	}
+	return false;
+}
+
+void probe_command_for(const struct config *config, const struct config_probe *probe,
+                       struct command *command)
+{
+	const struct config_resource *resource = &config->resources[probe->resource];
+	if (probe_takes_input(probe))
+		command_for_input(probe->kind, resource->probe_ca,
+		                  resource->probe_trusts_any || asks_own_role(config, probe),
+		                  command);
+	else
+		probe_command(probe, command);
 }
 
 void probe_format(const struct config_probe *probe, struct text *out)
@@ -430,6 +490,13 @@ static bool weight_also_bars(const struct subject *on, struct evidence *evidence
 	const struct config_resource *resource = &on->draft->config->resources[on->a->index];
 	(void)evidence;
 	return resource->probe_weight > 0 && resource->probe_standby;
+}
+
+static bool ca_is_unused(const struct subject *on, struct evidence *evidence)
+{
+	const struct config_resource *resource = &on->draft->config->resources[on->a->index];
+	(void)evidence;
+	return resource->probe_ca[0] != '\0' && resource->probe_trusts_any;
 }
 
 static bool key_needs_start(const struct subject *on, struct evidence *evidence)
@@ -569,6 +636,10 @@ const struct rule probe_rules[] = {
      .keys = {{SECTION_RESOURCE, "probe_standby"}, {SECTION_RESOURCE, "probe_weight"}},
      .sentence = "{a} sets both probe_weight (a failing probe lowers a node's rank) and "
                  "probe_standby (it excludes the node); remove one of the two keys"},
+    {RULE_ERROR, ca_is_unused, .a = IN_RESOURCE,
+     .keys = {{SECTION_RESOURCE, "probe_verify"}, {SECTION_RESOURCE, "probe_ca"}},
+     .sentence = "{a} has probe_verify = no, so its probe_ca is never used; remove one of the two "
+                 "keys"},
     {RULE_ERROR, key_needs_start, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "probe_lease"},
               {SECTION_RESOURCE, "probe_delay"},

@@ -45,8 +45,13 @@ struct probe_question {
 	/* The certificate that the key must match; NULL: in the key's file. */
 	const char *certificate;
 	struct ping_targets targets;
+	/* The last two are not among the words; see probe_command_for. */
+	const char *ca; /* the authorities to trust instead of the host's */
+	bool trusts_any;
 };
 
+/* Returns the name of a probe kind, such as "tcp" or "http". */
+const char *probe_word(enum probe_kind kind);
 /* Looks up the probe kind named `word`. Returns CODE_NOT_FOUND for an unknown kind. */
 enum code probe_find(const char *word, enum probe_kind *kind, struct error *error);
 
@@ -59,9 +64,15 @@ enum code probe_parse(const char *text, struct config_probe *probe, struct error
 enum code probe_read(const struct config_probe *probe, struct probe_question *question,
                      struct error *error);
 
+/* Returns whether the probe's process reads the probe's words from its standard input, each with
+ * its zero. A URL may hold a token, and every user can list the arguments of a process. */
+bool probe_takes_input(const struct config_probe *probe);
 /* Builds the command that runs the probe: the configured command for `exec`, otherwise failoverd
  * itself. */
 void probe_command(const struct config_probe *probe, struct command *command);
+/* Builds the command for a probe of `config`, with the trust that its resource asks for. */
+void probe_command_for(const struct config *config, const struct config_probe *probe,
+                       struct command *command);
 
 /* Appends the probe in canonical form. */
 void probe_format(const struct config_probe *probe, struct text *out);

@@ -1,38 +1,37 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Private values, which stay on this host: the arguments of commands, the values of variables and
- * of an agent's options, the query and the expected text of an HTTP probe, and
- * the digest_key. Any of them may be a password, whatever it is called. Text for other hosts, the
- * status or the journal has *** in their place.
+ * Puts *** in place of secrets (secret.h): in the configuration by their position, in other text by
+ * searching for them. No function here makes a text longer in place.
  */
 #pragma once
 
 #include "config/config.h"
 #include "config/schema.h"
+#include "config/secret.h"
 #include "config/text.h"
 
-/* Appends the public part of a value in its printed form. Returns true if the value also has a
- * private part. */
-bool redact_value(enum value_kind kind, const char *value, struct text *out);
-/* Appends the public part of a probe. Returns true if the probe also has a private part. */
+/* Appends a value in its printed form, without its secrets. `name` is the name of a parameter or an
+ * agent's option, and "" for other keys. Returns true if the value has a secret. */
+bool redact_value(enum value_kind kind, const char *name, const char *value, struct text *out);
+/* Appends a probe without its secrets. Returns true if it has one. */
 bool redact_probe(const struct config_probe *probe, struct text *out);
 
-/* The values that a program was given, and so may repeat in its output. Each field may be NULL. */
-struct given {
-	const struct config_resource
-	    *resource; /* a resource's commands, variables, parameters and secrets */
-	const struct command *command;
-	const struct agent_options *options;
-	const struct command *secret_files;
+/* The search for known secrets in one text. Everything is marked before anything is replaced,
+ * because secrets may overlap. */
+struct redaction {
+	char *text; /* borrowed; truncated to the size of `is_marked` */
+	bool is_marked[CONFIG_LINE_BYTES];
 };
 
-/*
- * Replaces private values, in place, in a line that a program wrote. Finds a value and its parts of
- * at least four characters, such as X in -pX, user:X or ?token=X, but not what the program has
- * encoded or cut up in other ways. The contents of secret files are not known here, so the line
- * becomes empty if the program has any secret files.
- */
-void redact_output(const struct given *given, char *line);
-/* Replaces all private values of the configuration in `text`, as redact_output does. This is too
- * slow for the worker. */
+/* Begins a search, and returns the finder that takes the secrets to search for. A secret is also
+ * found if the text was cut off within it, but not if a program has encoded it. */
+struct secret_finder redaction_begin(struct redaction *redaction, char *text);
+/* A secret_finder's function, for a secret that is a part of the redaction's own text. */
+void redaction_mark(void *context, const char *secret, size_t length);
+/* Replaces what was found, and the secrets that the text gives away by itself. */
+void redaction_end(struct redaction *redaction);
+
+/* Replaces the secrets that `text` gives away by itself, such as the X in "password=X". */
+void redact_evident(char *text);
+/* Replaces all secrets of the configuration in `text`. This is too slow for the worker. */
 void redact_text(const struct config *config, char *text);

@@ -130,6 +130,7 @@ static const struct type types[RESOURCE_TYPES] = {
                                {"ttl", OPTIONAL},
                                {"tsig_key", OPTIONAL},
                                {"keytab", OPTIONAL},
+                               {"allow_unsigned", OPTIONAL},
                                {"status_interval", OPTIONAL},
                                {"user", OPTIONAL}},
                       .defaults = {{"critical", "no"},

@@ -314,11 +314,16 @@ static void finish(struct agent *agent, bool is_off, const char *text)
 	agent->events.ended(agent->events.context, &result);
 }
 
-static void show_line(void *context, const char *line, uint64_t left_out)
+/* The contents of secret files have already been removed from the line. */
+static void show_line(void *context, const char *written, uint64_t left_out)
 {
 	struct agent *agent = context;
+	char line[OUTPUT_LINE_BYTES];
+	snprintf(line, sizeof line, "%s", written);
+	redact_output(&(struct given){.options = &agent->fence.options}, line);
 	if (line[strspn(line, " \t")] != '\0')
-		snprintf(agent->last_line, sizeof agent->last_line, "%s", line);
+		snprintf(agent->last_line, sizeof agent->last_line, "%.*s", LAST_LINE_BYTES - 1,
+		         line);
 	agent->events.said(agent->events.context, line, left_out);
 }
 
@@ -485,12 +490,8 @@ static const char *describe_end(const struct agent *agent, const struct program_
 
 static void add_last_line(const struct agent *agent, char text[AGENT_TEXT_BYTES])
 {
-	char line[LAST_LINE_BYTES];
-	memcpy(line, agent->last_line, sizeof line);
-	/* The agent's secrets have already been removed from the line. */
-	redact_output(&(struct given){.options = &agent->fence.options}, line);
-	if (line[0] != '\0')
-		text_append(text, AGENT_TEXT_BYTES, ": %s", line);
+	if (agent->last_line[0] != '\0')
+		text_append(text, AGENT_TEXT_BYTES, ": %s", agent->last_line);
 }
 
 static void finish_off(struct agent *agent)

@@ -13,6 +13,7 @@
 #include <string.h>
 #include <uv.h>
 
+#include "config/redact.h"
 #include "config/text.h"
 #include "daemon/base/utc.h"
 #include "daemon/base/wall_clock.h"
@@ -294,6 +295,7 @@ static void put(struct log *log, const char *resource, enum event_id id, enum lo
 		memcpy(line.text + sizeof line.text - 4, "...", 4);
 	/* Foreign text, such as a script's output, must not split a log line in two. */
 	plain_make(line.text + head);
+	redact_evident(line.text + head);
 	host_log_write(id, level, line.text + head);
 	(void)snprintf(line.resource, sizeof line.resource, "%s", resource);
 	uv_mutex_lock(&log->mutex);

@@ -4,8 +4,11 @@
  */
 #include "daemon/main/choice.h"
 
+#include <stdio.h>
+
 #include "daemon/main/commands.h"
 #include "daemon/platform/host_log.h"
+#include "daemon/state/inherited.h"
 #include "daemon/state/store.h"
 #include "daemon/state/versions.h"
 
@@ -69,6 +72,18 @@ static enum exit_code judge_alone(const struct options *options, const struct co
 	return EXIT_CONFIG;
 }
 
+/* A member that starts with --join replaces one that had the configuration in use. */
+static bool refuses_first_start(const struct options *options, const struct config *config)
+{
+	struct error why;
+
+	if (option_is_set(options, &join_option) ||
+	    !inherited_refuses_first_start(options->state_dir, config, &why))
+		return false;
+	(void)fprintf(stderr, "failoverd: %s\n", why.text);
+	return true;
+}
+
 enum exit_code choice_open(struct host **host, const struct options *options, bool is_start,
                            struct choice *choice)
 {
@@ -81,6 +96,8 @@ enum exit_code choice_open(struct host **host, const struct options *options, bo
 		choice->accepted = accepted;
 		return result;
 	}
+	if (result == EXIT_DONE && is_start && refuses_first_start(options, &(*host)->config))
+		return EXIT_CONFIG;
 	if (*host == NULL || (*host)->key_error.code != CODE_OK)
 		return result;
 	/* An upgrade records the applied configuration itself as accepted. Any other acceptance

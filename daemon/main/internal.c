@@ -33,6 +33,13 @@ static const struct cli_option tsig_key_option = {
 static const struct cli_option keytab_option = {
     .name = "--keytab", .value = "FILE", .help = "the Kerberos keytab that signs DNS updates"};
 
+static const struct cli_option ca_option = {
+    .name = "--ca",
+    .value = "FILE",
+    .help = "the certificate authorities to trust, as in probe_ca"};
+static const struct cli_option no_verify_option = {
+    .name = "--no-verify", .help = "accept any certificate, as with probe_verify = no"};
+
 /* --- unit */
 
 static enum exit_code run_unit(const struct options *options)
@@ -136,9 +143,24 @@ static enum exit_code run_health_port(const struct options *options)
 static_assert((int)OPERANDS_MAX > (int)PROBE_WORDS_MAX,
               "the kind and all words of a probe are operands");
 
+/* Reads the words of a probe from standard input; see probe_takes_input. */
+static enum code read_words(struct command *words, struct error *error)
+{
+	words->length = (uint16_t)fread(words->words, 1, sizeof words->words, stdin);
+	if (words->length == 0 || words->words[words->length - 1] != '\0' || getchar() != EOF)
+		return error_set(error, CODE_INVALID,
+		                 "expected the words on standard input, each with a zero byte");
+	for (uint16_t i = 0; i < words->length && words->word_count < UINT8_MAX; i++)
+		if (words->words[i] == '\0')
+			words->word_count++;
+	return CODE_OK;
+}
+
 static enum code take_words(const struct options *options, struct command *words,
                             struct error *error)
 {
+	if (options->operand_count == 2 && strcmp(options->operands[1], "-") == 0)
+		return read_words(words, error);
 	for (int i = 1; i < options->operand_count; i++) {
 		const size_t size = strlen(options->operands[i]) + 1;
 		if (words->length + size > sizeof words->words)
@@ -166,10 +188,14 @@ static enum exit_code run_probe(const struct options *options)
 		(void)fprintf(stderr, "failoverd: probe: %s\n", error.text);
 		return EXIT_USAGE;
 	}
+	question.ca = option_text(options, &ca_option);
+	question.trusts_any = option_is_set(options, &no_verify_option);
 	code = probe_ask(probe.kind, &question, &error);
 	(void)printf("%s\n", code == CODE_OK ? "ok" : error.text);
 	if (code == CODE_UNSUPPORTED)
 		return (enum exit_code)PROBE_EXIT_CANNOT_RUN;
+	if (code == CODE_DENIED && probe_takes_input(&probe))
+		return (enum exit_code)PROBE_EXIT_UNTRUSTED;
 	return code == CODE_OK ? EXIT_DONE : EXIT_REFUSED;
 }
 
@@ -275,11 +301,14 @@ const struct subcommand command_probe = {
     .operands = "KIND WORD...",
     .least = 1,
     .most = OPERANDS_MAX,
+    .options = {&ca_option, &no_verify_option},
     .run = run_probe,
     .summary = "run one probe",
     .details =
 	"Takes the words of the key 'probe' in the configuration, except for exec, whose command "
-	"can be run directly. Prints the result. Exit code 0: it succeeded; 1: it failed.",
+	"can be run directly. The word - reads them from standard input, each with a zero byte. "
+	"Prints the result. Exit code 0: it succeeded; 1: it failed; 5: the certificate of another "
+	"host cannot be verified.",
 };
 
 const struct subcommand command_witness_store = {

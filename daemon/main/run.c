@@ -20,6 +20,7 @@
 #include "daemon/platform/starter.h"
 #include "daemon/privsep/privsep.h"
 #include "daemon/resource/stop_time.h"
+#include "daemon/state/inherited.h"
 #include "daemon/state/store.h"
 #include "daemon/state/versions.h"
 #include "daemon/witness/clusters/clusters.h"
@@ -102,9 +103,11 @@ static enum exit_code run_member(struct host *host, struct daemon_settings *sett
 	settings->secret = host->secret;
 	if (settings->is_managed)
 		platform_request_shutdown_limit(stop_time_of_daemon(&host->config));
+	inherited_mark_probes(settings->state_dir, &host->config);
 	code = daemon_open(&daemon, settings, &error);
 	if (code == CODE_OK) {
 		applied_record(settings->state_dir, settings->run_dir, host->config.local_digest);
+		inherited_record_probes(settings->state_dir, &host->config);
 		accepted_remove(settings->run_dir);
 	}
 	host_close(host);

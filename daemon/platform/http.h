@@ -28,6 +28,7 @@ struct http_settings {
 	 * no limit. */
 	struct span limit;
 	bool accepts_any_server; /* the server's certificate is not verified */
+	bool is_of_probe;        /* HTTP/2 may be used, and `ca` is never extended by the system */
 	const char *ca;          /* the certificate authorities to trust instead of the host's */
 	const char *certificate, *private_key; /* the client certificate and its key */
 };
@@ -48,6 +49,7 @@ struct http_response {
 	/* The HTTP status code, set by http_ask. */
 	unsigned status;
 	char tag[HTTP_TAG_BYTES]; /* the ETag with its quotes; empty if missing or too long */
+	bool is_untrusted;        /* nothing was sent, because the certificate was refused */
 };
 
 struct http;
@@ -68,8 +70,17 @@ struct validity {
 	int64_t begin_s, end_s;
 };
 
+struct tls_server {
+	const char *host; /* without brackets */
+	uint16_t port;
+	/* The server is asked for the certificate of this name, and must present it. If NULL, the
+	 * name is `host`, and is compared only if the server is verified. */
+	const char *name;
+	bool is_verified; /* the signer and the name of the certificate are checked */
+	const char *ca;   /* the authorities to trust instead of the host's; may be NULL */
+};
+
 /* Makes a TLS handshake with a server of any protocol, without a time limit, and reads the dates of
- * its certificate. Who signed it is not checked. `host` has no brackets. Unless `name` is NULL, the
- * server is asked for the certificate of that name, and it is an error if it presents another. */
-enum code tls_read_validity(const char *host, uint16_t port, const char *name,
-                            struct validity *validity, struct error *error);
+ * its certificate. Returns CODE_DENIED if the certificate is refused. */
+enum code tls_read_validity(const struct tls_server *server, struct validity *validity,
+                            struct error *error);

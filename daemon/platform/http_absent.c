@@ -27,9 +27,9 @@ enum code http_ask(struct http *http, const struct http_request *request,
 	return refuse(error);
 }
 
-enum code tls_read_validity(const char *host, uint16_t port, const char *name,
-                            struct validity *validity, struct error *error)
+enum code tls_read_validity(const struct tls_server *server, struct validity *validity,
+                            struct error *error)
 {
-	(void)host, (void)port, (void)name, (void)validity;
+	(void)server, (void)validity;
 	return refuse(error);
 }

@@ -150,8 +150,9 @@ static void issue_probe(struct privsep *privsep, const struct resource *resource
 	const bool has_common = find_user(privsep, account_common()) != NULL;
 	struct command command;
 	struct task_call call;
-	probe_command(probe, &command);
+	probe_command_for(privsep->config, probe, &command);
 	task_call_fill(&call, resource, "", &command, NULL);
+	task_call_set_input(&call, probe_takes_input(probe) ? &probe->words : NULL);
 	if (probe->kind != PROBE_EXEC)
 		call.options.directory = "";
 	issue(privsep, &call.options, probe_user(resource->config, probe->kind, has_common),

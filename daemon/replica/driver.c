@@ -12,7 +12,6 @@
 #include <string.h>
 
 #include "config/command.h"
-#include "config/redact.h"
 #include "config/replicated.h"
 #include "config/text.h"
 #include "config/value.h"
@@ -178,11 +177,7 @@ static void take_result(struct driver *driver, struct task_end end, const char *
 		problem = error.text;
 	else if (result->reason[0] != '\0' || problem == NULL)
 		return;
-	/* If the driver's output was withheld because of secret_files, point to the log instead. */
-	const bool is_hidden = end.exited && end.last_line[0] != '\0' && result->reason[0] == '\0';
-	result->reason[0] = '\0';
-	text_append(result->reason, DETAIL_BYTES, "%s%s", problem,
-	            is_hidden ? "; see the log on that node" : "");
+	(void)snprintf(result->reason, DETAIL_BYTES, "%.*s", DETAIL_BYTES - 1, problem);
 	plain_make(result->reason);
 }
 
@@ -360,10 +355,14 @@ static bool can_delegate(const struct driver *driver)
 static void show_line(void *context, const char *line, uint64_t left_out)
 {
 	const struct driver *driver = context;
+	char masked[OUTPUT_LINE_BYTES];
 	(void)left_out;
-	if (driver->verb != VERB_STATUS)
-		log_output(driver->options.context->log, driver->config.name, LEVEL_INFO,
-		           "resource %s: %s", driver->config.name, line);
+	if (driver->verb == VERB_STATUS)
+		return;
+	(void)snprintf(masked, sizeof masked, "%s", line);
+	redact_output(&(struct given){.resource = &driver->config}, masked);
+	log_output(driver->options.context->log, driver->config.name, LEVEL_INFO, "resource %s: %s",
+	           driver->config.name, masked);
 }
 
 /* Sends the verb to the resident driver. `status` gets only half of its timeout, so that a new

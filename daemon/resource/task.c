@@ -11,7 +11,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "config/redact.h"
 #include "config/text.h"
 #include "daemon/base/timer.h"
 #include "daemon/resource/tracking.h"
@@ -99,6 +98,12 @@ void task_call_fill(struct task_call *call, const struct resource *resource, con
 		call->options.secret_files = &resource->config->secret_files;
 }
 
+void task_call_set_input(struct task_call *call, const struct command *words)
+{
+	call->options.input = words != NULL ? words->words : NULL;
+	call->options.input_length = words != NULL ? words->length : 0;
+}
+
 enum {
 	PROBLEM_BYTES = 192,
 	/* How much of the last output line a problem quotes; the log has the whole line. */
@@ -123,7 +128,7 @@ struct task {
 	const char *(*meaning)(int status);
 	bool is_quiet;
 	struct log_throttle *throttle;
-	struct command command; /* has no words if the command is unknown */
+	struct mask mask;
 	struct task_events events;
 	struct child *child; /* owned */
 	struct timer *alarm; /* owned */
@@ -154,8 +159,9 @@ void task_account(struct resource *resource, struct account *account)
 
 static void show_line(void *context, const char *line, uint64_t left_out)
 {
-	const struct task *task = context;
+	struct task *task = context;
 	const char *name = task->resource->config->name;
+	char masked[OUTPUT_LINE_BYTES];
 	if (task->is_quiet || task->resource->context->log == NULL)
 		return; /* there is no log yet during the startup cleanup */
 	if (task->events.heard != NULL && line[0] == '\0' && left_out == 0)
@@ -165,6 +171,13 @@ static void show_line(void *context, const char *line, uint64_t left_out)
 		          "resource %s: %" PRIu64
 		          " lines of its output were not logged: the limit is %d lines a second",
 		          name, left_out, LINES_PER_SECOND);
+	snprintf(masked, sizeof masked, "%s", line);
+	mask_apply(&task->mask, masked);
+	if (masked[0] == '\0' && line[0] != '\0')
+		line =
+		    "a line of its output is withheld, because the daemon cannot read secret_files";
+	else
+		line = masked;
 	const bool is_news = task->throttle == NULL || log_throttle_is_due(task->throttle, line);
 	log_output(task->resource->context->log, name, is_news ? LEVEL_INFO : LEVEL_DEBUG,
 	           "resource %s: %s", name, line);
@@ -221,9 +234,12 @@ static void on_began(void *context, const char *problem)
 {
 	struct task *task = context;
 	task->never_began = problem != NULL;
-	if (problem != NULL)
+	if (problem != NULL) {
 		snprintf(task->problem, sizeof task->problem, "%s", problem);
-	else if (task->events.began != NULL)
+		return;
+	}
+	mask_read_files(&task->mask);
+	if (task->events.began != NULL)
 		task->events.began(task->events.context);
 }
 
@@ -231,6 +247,7 @@ static void on_output(void *context, const char *bytes, size_t length)
 {
 	struct task *task = context;
 	output_lines_feed(&task->lines, bytes, length, platform_now());
+	mask_apply(&task->mask, task->lines.last);
 	if (task->events.output != NULL)
 		task->events.output(task->events.context, bytes, length);
 	if (task->events.heard != NULL)
@@ -240,13 +257,8 @@ static void on_output(void *context, const char *bytes, size_t length)
 /* Appends the last output line to the problem, because that line usually gives the reason. */
 static void quote_last_line(struct task *task)
 {
-	const struct given given = {.resource = task->resource->config, .command = &task->command};
-	char line[OUTPUT_LINE_BYTES];
-	if (task->problem[0] == '\0')
-		return;
-	snprintf(line, sizeof line, "%s", task->lines.last + strspn(task->lines.last, " \t"));
-	redact_output(&given, line);
-	if (*line != '\0')
+	const char *line = task->lines.last + strspn(task->lines.last, " \t");
+	if (task->problem[0] != '\0' && *line != '\0')
 		text_append(task->problem, sizeof task->problem, ": %.*s", QUOTED_BYTES, line);
 }
 
@@ -288,6 +300,7 @@ static void on_ended(void *context, struct child_end end)
 	task->has_ended = true;
 	task->end = end;
 	output_lines_end(&task->lines, platform_now());
+	mask_apply(&task->mask, task->lines.last);
 	describe_end(task, end);
 	forget_if_gone(task);
 	if (task->ending != ENDING_NOT)
@@ -308,6 +321,7 @@ static enum code spawn(struct task *task, const struct task_options *options, st
 	char output[FILE_PATH_BYTES];
 	struct task_call call;
 	task_call_fill(&call, resource, options->event, options->command, options->user);
+	task_call_set_input(&call, options->input);
 	if (options->add_variables != NULL)
 		options->add_variables(options->context, &call.environment);
 	const enum code code =
@@ -348,8 +362,6 @@ static struct task *task_new(const struct task_options *options, const struct ta
 		return NULL;
 	made->resource = options->resource;
 	made->what = options->what;
-	if (options->command != NULL)
-		made->command = *options->command;
 	made->meaning = options->meaning;
 	made->is_quiet = options->is_quiet;
 	made->keeps_record = options->keeps_record;
@@ -359,10 +371,14 @@ static struct task *task_new(const struct task_options *options, const struct ta
 	output_lines_init(&made->lines, show_line, made);
 	made->lines.take = take_line;
 	made->alarm = timer_open(made->resource->context->loop, recheck, made);
-	if (made->alarm != NULL)
-		return made;
-	free(made);
-	return NULL;
+	if (made->alarm == NULL) {
+		free(made);
+		return NULL;
+	}
+	mask_open(&made->mask, &(struct given){.resource = made->resource->config,
+	                                       .probes_of = made->resource->context->config,
+	                                       .command = options->command});
+	return made;
 }
 
 enum code task_start(struct task **task, const struct task_options *options,
@@ -516,5 +532,6 @@ void task_close(struct task *task)
 		forget_if_gone(task);
 	platform_child_close(task->child);
 	timer_close(task->alarm);
+	mask_close(&task->mask);
 	free(task);
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * A task runs one command of one resource as a child process. It sets up the environment, logs the
- * output, writes a run record for a later worker, and kills the command until no process is left. A
- * task knows neither what the command means nor how long it may take.
+ * output without its secrets, writes a run record for a later worker, and kills the command until
+ * no process is left. A task knows neither what the command means nor how long it may take.
  *
  * A task is not a program (run/program.h), whose rules are the opposite. Processes that a task
  * started keep running after its end and after task_close; its output is not limited; and killing
@@ -17,6 +17,7 @@
 #include "daemon/resource/resource.h"
 #include "daemon/resource/run_record.h"
 #include "daemon/run/account.h"
+#include "daemon/run/mask.h"
 
 /* --- How a resource's command is called, as a task or as a program. The environment holds the
  * configured variables, the command's user, and the reason for the run. Nothing is inherited from
@@ -50,6 +51,8 @@ struct task_call {
  * the arguments and from *call, which must not move. */
 void task_call_fill(struct task_call *call, const struct resource *resource, const char *event,
                     const struct command *command, const struct user *user);
+/* Makes the words, each with its zero, the standard input of the call. Accepts NULL. */
+void task_call_set_input(struct task_call *call, const struct command *words);
 /* Adds a "NAME=value" variable, unless NAME is already set. */
 void task_environment_add(struct task_environment *environment, const char *format, ...)
     __attribute__((format(__printf__, 2, 3)));
@@ -84,7 +87,8 @@ struct task_options {
 	const char *what;
 	const char *event; /* the value of FAILOVERD_EVENT, such as "start" or "probe" */
 	const struct command *command;
-	const struct user *user; /* NULL to run as the daemon's user */
+	const struct command *input; /* see task_call_set_input */
+	const struct user *user;     /* NULL to run as the daemon's user */
 	struct child_limits limits;
 	/* Called by task_start to add environment variables to those that all tasks get. May be
 	 * NULL. */
@@ -142,7 +146,7 @@ struct task_end {
 	bool could_not_run;
 	bool exited; /* the program exited by itself, with the status in `number` */
 	int number;
-	/* the last non-blank line of output, or ""; not redacted; owned by the task */
+	/* the last non-blank line of output, without its secrets, or ""; owned by the task */
 	const char *last_line;
 };
 struct task_end task_end(const struct task *task);

@@ -27,6 +27,7 @@ struct program {
 	unsigned kills;
 	size_t output_bytes;
 	struct output_lines lines;
+	struct mask mask; /* empty if events.output takes the output */
 	struct program_end end;
 };
 
@@ -37,10 +38,13 @@ static void on_began(void *context, const char *problem)
 		snprintf(program->end.problem, sizeof program->end.problem, "%s", problem);
 }
 
-static void on_line(void *context, const char *line, uint64_t left_out)
+static void on_line(void *context, const char *written, uint64_t left_out)
 {
 	struct program *program = context;
+	char line[OUTPUT_LINE_BYTES];
 	(void)left_out;
+	snprintf(line, sizeof line, "%s", written);
+	mask_apply(&program->mask, line);
 	if (line[strspn(line, " \t")] != '\0')
 		snprintf(program->end.last_line, sizeof program->end.last_line, "%s", line);
 	if (program->events.line != NULL)
@@ -104,6 +108,7 @@ static void on_timer(void *context)
 	struct program_end end = program->end;
 	end.is_stuck = !is_gone;
 	memcpy(end.reason, program->lines.last, sizeof end.reason);
+	mask_apply(&program->mask, end.reason);
 	program->events.ended(program->events.context, &end);
 }
 
@@ -118,6 +123,10 @@ enum code program_start(struct program **program, uv_loop_t *loop,
 	made->end.limit = limit;
 	made->timer = timer_open(loop, on_timer, made);
 	output_lines_init(&made->lines, on_line, made);
+	if (events->output == NULL)
+		mask_open(&made->mask, &(struct given){.command = options->command,
+		                                       .environment = options->environment,
+		                                       .secret_files = options->secret_files});
 	const struct child_events child_events = {
 	    .context = made, .began = on_began, .output = on_output, .ended = on_ended};
 	const enum code code =
@@ -149,6 +158,7 @@ void program_close(struct program *program)
 		platform_child_kill(program->child);
 		platform_child_close(program->child);
 	}
+	mask_close(&program->mask);
 	free(program);
 }
 

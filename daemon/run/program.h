@@ -10,8 +10,8 @@
 #include <stddef.h>
 #include <uv.h>
 
-#include "config/redact.h"
 #include "daemon/platform/child.h"
+#include "daemon/run/mask.h"
 #include "daemon/run/output_lines.h"
 #include "proto/base/clock.h"
 #include "proto/base/error.h"
@@ -31,7 +31,7 @@ struct program_end {
 	bool is_stuck; /* one of the program's processes was killed but does not exit */
 	bool is_cut;   /* the program wrote PROGRAM_OUTPUT_BYTES or more */
 	/* The last line that is not blank, and the line that output_lines takes for the reason of a
-	 * failure. Both are "" if events.output took the output. */
+	 * failure. Neither has a secret, and both are "" if events.output took the output. */
 	char last_line[OUTPUT_LINE_BYTES], reason[OUTPUT_LINE_BYTES];
 };
 
@@ -41,7 +41,7 @@ struct program_events {
 	void *context; /* borrowed until program_close */
 	/* Takes the raw output, which is then not split into lines. */
 	void (*output)(void *context, const char *bytes, size_t length);
-	/* Receives each line of output that output_lines passes on. */
+	/* Receives each line of output that output_lines passes on, without its secrets. */
 	void (*line)(void *context, const char *line);
 	/* Called once, when the output reaches PROGRAM_OUTPUT_BYTES. */
 	void (*cut)(void *context);

@@ -14,6 +14,7 @@
 #include "daemon/io/file.h"
 #include "daemon/io/handover.h"
 #include "daemon/io/run_file.h"
+#include "daemon/platform/dns_client.h"
 #include "daemon/run/account.h"
 #include "daemon/state/keys.h"
 #include "daemon/state/store.h"
@@ -201,6 +202,7 @@ void edit_read_facts(struct edit *edit, const char *state_dir, const char *run_d
 		edit->is_stray[i] = handover_get(handover, HANDOVER_RUNNING_STRAYS,
 		                                 edit->before->resources[i].name, &(char){0}, 1);
 	handover_close(handover);
+	edit->has_dns_client = dns_client_exists();
 	if (edit->before->setup.self != NO_MEMBER)
 		read_state(edit, state_dir);
 	if (known_keys_check(state_dir, edit->before, edit->after, &error) != CODE_OK)

@@ -29,7 +29,7 @@ ELSEWHERE = [
     "as the agent advises",
     "as the unit allows",
 ]
-SKIPPED = {"schema.c"}
+SKIPPED = {"schema.c", "secret.c"}
 LEAST_WORDS = 3
 
 

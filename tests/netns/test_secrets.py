@@ -57,7 +57,7 @@ def test_every_kind_of_command_gets_its_secret(make, tmp_path, secret):
             ("match", "same"): {"role": "web", "command": tell("match"), "user": "root", **files},
         },
     ).boot()
-    cluster.wait_log("alpha", f"got {SECRET}")
+    cluster.wait_log("alpha", "got ***")
     expected = {f"{who} {SECRET}" for who in ("start", "probe", "notify", "hook", "match")}
     cluster.wait_for(lambda: lines(told) >= expected, "all have it")
     cluster.wait_for(

@@ -462,7 +462,17 @@ def test_with_a_name_server_the_role_registers_its_name(cluster, tmp_path):
     named = shutil.copy(shutil.which("named", path="/usr/sbin:/usr/bin"), tmp_path)
     started = cluster.client.start("named", [named, "-g", "-n", "1", "-c", tmp_path / "named.conf"])
     started.wait_line("all zones loaded", LONG)
-    add(cluster, "registers", address, "--dns-name", name, "--dns-server", server)
+    add(
+        cluster,
+        "registers",
+        address,
+        "--dns-name",
+        name,
+        "--dns-server",
+        server,
+        "--dns-key",
+        "none",
+    )
     cluster.wait_for(
         lambda: address in cluster.client.run(["dig", "+short", f"@{server}", name])[1],
         "the name resolves",

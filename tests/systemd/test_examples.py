@@ -34,6 +34,7 @@ NAME_SERVER = """options {{ directory "{0}"; pid-file none; session-keyfile none
 controls {{ }};
 zone "example.org" {{ type primary; file "{0}/zone"; allow-update {{ any; }}; }};
 """
+DNS_KEY = f'key "examples" {{ algorithm hmac-sha256; secret "{"A" * 43}="; }};\n'
 
 
 def start_name_server(cluster, keys=""):
@@ -111,7 +112,8 @@ def seed(cluster):
 def shared_examples(equipped, disk):
     with equipped(add_beacons) as cluster:
         cluster.disk = disk
-        start_name_server(cluster)
+        start_name_server(cluster, DNS_KEY)
+        cluster.everywhere(f"(umask 077; echo '{DNS_KEY}' >/etc/failoverd/dns.key)")
         for name in cluster.nodes:
             connect_disk(cluster, name, disk)
         cluster.wait_for(

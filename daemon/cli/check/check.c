@@ -42,6 +42,7 @@ static const struct {
     {"lease", check_short_lease, ALWAYS},
     {"lease", check_escalation, ALWAYS},
     {"resources", check_resources, ALWAYS},
+    {"resources", check_exposure, ALWAYS},
     {"cloud", check_cloud, ALWAYS},
     {"names", check_names, ALWAYS},
     {"notify", check_notify, ALWAYS},

@@ -95,6 +95,8 @@ void check_notify(struct check *check);
 
 /* Checks the commands of a resource. `key` is the configuration key of the start command. */
 void check_program(struct check *check, const struct config_resource *resource, const char *key);
+/* Checks that a first start would accept the file, and that probes can verify their servers. */
+void check_exposure(struct check *check);
 void check_probes(struct check *check, const struct config_resource *resource);
 void check_health_port(struct check *check, const struct config_resource *resource);
 void check_matches(struct check *check);

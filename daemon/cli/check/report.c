@@ -54,9 +54,7 @@ add_row(struct check *check, const char *verdict, const struct config_resource *
 
 	(void)snprintf(name, sizeof name, "%s", subject);
 	(void)vsnprintf(text, sizeof text, format, arguments);
-	/* Remove private values from the text, because the daemon shows these rows to other
-	 * members. */
-	if (check->is_periodic && check->config != NULL && strcmp(verdict, "ok") != 0)
+	if (check->config != NULL)
 		redact_text(check->config, text);
 	/* Replace control characters, which file names and the output of programs may contain. */
 	plain_make(name);

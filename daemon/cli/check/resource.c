@@ -9,7 +9,6 @@
 
 #include "config/command.h"
 #include "config/print.h"
-#include "config/redact.h"
 #include "config/replicated.h"
 #include "config/resource_type.h"
 #include "config/suggest.h"
@@ -221,8 +220,7 @@ static void check_validation(struct agent *agent)
 	output_lines_init(&lines, ignore_line, NULL);
 	output_lines_feed(&lines, agent->answer.text, agent->answer.length, platform_now());
 	output_lines_end(&lines, platform_now());
-	if (agent->check->is_periodic)
-		redact_output(&(struct given){.resource = resource}, lines.last);
+	redact_output(&(struct given){.resource = resource}, lines.last);
 	check_warning(agent->check, agent->row,
 	              "validate-all exited with status %d (%s): %.160s; ignore this if the agent "
 	              "works, or needs files that exist only on the role's owner",

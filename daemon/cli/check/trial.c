@@ -83,8 +83,7 @@ static void describe(const struct check_subject *on, const struct given *given,
 	char how[CHILD_CAUSE_BYTES + 32], quote[QUOTED_BYTES + 1];
 
 	(void)snprintf(quote, sizeof quote, "%.*s", (int)strcspn(line, "\r\n"), line);
-	if (on->check->is_periodic)
-		redact_output(given, quote);
+	redact_output(given, quote);
 	if (end->exited)
 		(void)snprintf(how, sizeof how, "exited with status %d", end->status);
 	else

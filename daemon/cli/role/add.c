@@ -49,6 +49,10 @@ static const struct cli_option dns_server_option = {
     .name = "--dns-server",
     .value = "ADDRESS,...",
     .help = "DNS servers at which the role registers the name"};
+static const struct cli_option dns_key_option = {
+    .name = "--dns-key",
+    .value = "FILE",
+    .help = "TSIG key that signs the updates, or none for unsigned updates"};
 
 enum {
 	FIRST_COMMAND_WORD = 2,
@@ -623,9 +627,12 @@ static enum exit_code refuse(struct addition *addition, enum exit_code code, con
 static enum exit_code run(struct addition *addition)
 {
 	const struct options *options = addition->options;
-	const struct role_words words = {
-	    options->operands[0], options->operands[1], option_text(options, &name_option),
-	    option_text(options, &dns_name_option), option_text(options, &dns_server_option)};
+	const struct role_words words = {options->operands[0],
+	                                 options->operands[1],
+	                                 option_text(options, &name_option),
+	                                 option_text(options, &dns_name_option),
+	                                 option_text(options, &dns_server_option),
+	                                 option_text(options, &dns_key_option)};
 	struct options quiet = *options;
 	struct error error;
 	cJSON *status = NULL;
@@ -708,8 +715,9 @@ const struct subcommand command_config_add_role = {
     .operands = "SERVICE ADDRESS [-- COMMAND WORD...]",
     .least = FIRST_COMMAND_WORD,
     .most = OPERANDS_MAX,
-    .options = {&name_option, &nodes_option, &dns_name_option, &dns_server_option, &option_dry_run,
-                &option_json, &option_without, &option_by_hand, HOST_OPTIONS, &option_timeout},
+    .options = {&name_option, &nodes_option, &dns_name_option, &dns_server_option, &dns_key_option,
+                &option_dry_run, &option_json, &option_without, &option_by_hand, HOST_OPTIONS,
+                &option_timeout},
     .run = run_add_role,
     .summary = "make a role of a service and an address, on all members",
     .details =

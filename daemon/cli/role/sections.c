@@ -70,6 +70,21 @@ static enum code propose_name(const char *unit, char name[NAME_BYTES], struct er
 	                       "cannot derive a role name from the service: add --role-name");
 }
 
+static enum code read_dns_key(struct new_role *role, const struct role_words *words,
+                              struct error *error)
+{
+	if (words->dns_server == NULL)
+		return error_set(error, CODE_INVALID, "--dns-key needs --dns-server");
+	if (strpbrk(words->dns_key, ";\r\n") != NULL)
+		return error_set(
+		    error, CODE_INVALID,
+		    "--dns-key: a path in the file cannot have a semicolon or a line end");
+	if (strcmp(words->dns_key, DNS_UNSIGNED) != 0)
+		return value_path(words->dns_key, role->dns_key, error);
+	memcpy(role->dns_key, DNS_UNSIGNED, sizeof DNS_UNSIGNED);
+	return CODE_OK;
+}
+
 enum code new_role_read(struct new_role *role, const struct role_words *words, struct error *error)
 {
 	enum code code = new_role_read_unit(words->service, role->unit, error);
@@ -87,6 +102,8 @@ enum code new_role_read(struct new_role *role, const struct role_words *words, s
 		code = words->dns_name != NULL
 		           ? dns_servers(words->dns_server, role->dns_server, error)
 		           : error_set(error, CODE_INVALID, "--dns-server needs --dns-name");
+	if (code == CODE_OK && words->dns_key != NULL)
+		code = read_dns_key(role, words, error);
 	return code;
 }
 
@@ -279,6 +296,10 @@ void new_role_print(const struct new_role *role, struct buffer *out)
 		           "\n[resource %s]\ntype   = dns\nrecord = %s\ntarget = %s\nserver = %s\n",
 		           new_role_resource(role, ROLE_DNS).text, role->dns_name,
 		           address_string(&role->address).text, role->dns_server);
+	if (strcmp(role->dns_key, DNS_UNSIGNED) == 0)
+		buffer_add(out, "allow_unsigned = yes\n");
+	else if (role->dns_key[0] != '\0')
+		buffer_add(out, "tsig_key = %s\n", role->dns_key);
 }
 
 enum code new_role_append(const struct version *base, const char *sections, struct version *after,

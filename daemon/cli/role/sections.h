@@ -15,6 +15,8 @@
 #define ROLE_SERVICE "-service"
 #define ROLE_DNS     "-dns"
 
+#define DNS_UNSIGNED "none" /* the value of --dns-key that accepts unsigned updates */
+
 struct role_node {
 	char name[NAME_BYTES];
 	char interface[CONFIG_INTERFACE_BYTES];
@@ -29,13 +31,14 @@ struct new_role {
 	char dns_name[CONFIG_HOST_BYTES]; /* the role's DNS name, or "" */
 	/* the servers to update; "" if the name is a static record */
 	char dns_server[CONFIG_HOST_BYTES];
-	uint8_t node_count; /* `nodes` is in order of preference */
+	char dns_key[CONFIG_PATH_BYTES]; /* the TSIG key's file, DNS_UNSIGNED, or "" */
+	uint8_t node_count;              /* `nodes` is in order of preference */
 	struct role_node nodes[MEMBERS_MAX];
 };
 
 /* The operator's command-line values. All but `service` and `address` may be NULL. */
 struct role_words {
-	const char *service, *address, *name, *dns_name, *dns_server;
+	const char *service, *address, *name, *dns_name, *dns_server, *dns_key;
 };
 
 /* Fills in everything but the nodes. Returns CODE_INVALID or CODE_TOO_LARGE for an unusable

@@ -295,7 +295,7 @@ static const char *value_of(const char *line)
 	return *value == '\0' ? "set" : value + strlen(" = ");
 }
 
-/* The length of a value without the digest of its private parts, " #1234abcd". */
+/* The length of a value without the digest of its secrets, " #1234abcd". */
 static size_t public_length(const char *value)
 {
 	const size_t length = strlen(value), tag = strlen(" #1234abcd");
@@ -368,7 +368,7 @@ static void add_settings(struct plan *plan, const cJSON *before)
 		}
 	}
 	if (plan->is_rekeyed)
-		buffer_add(plan->lines, "private values are not compared, since digest_key "
+		buffer_add(plan->lines, "secrets are not compared, since digest_key "
 		                        "changes: a change to one of them is not shown\n");
 	cJSON_Delete(lines);
 	cJSON_Delete(after);
@@ -389,7 +389,7 @@ static void add_rest(struct plan *plan, const cJSON *facts, bool is_same)
 	if (!plan->is_any)
 		buffer_add(plan->lines, is_same ? "nothing changes\n"
 		                                : "nothing changes but the order of sections, or a "
-		                                  "private value in the configuration\n");
+		                                  "secret in the configuration\n");
 	if (!is_digest(facts, "voters", voters_digest(&file)))
 		buffer_add(plan->lines, "voters: the new configuration and the running cluster "
 		                        "have different voters: they change one at a time once "
@@ -439,7 +439,9 @@ static void fill(struct reload_plan *made, const struct options *options,
 		preview(&plan, options->run_dir);
 		add_roles(&plan);
 		(void)run_records_read(options->run_dir, add_copy, &plan, &(struct error){0});
-		add_settings(&plan, config);
+		/* Two versions of the daemon print one configuration differently. */
+		if (!made->is_current)
+			add_settings(&plan, config);
 		add_rest(&plan, fact, made->is_current);
 	}
 	for (unsigned r = 0; r <= ROLES_MAX; r++)

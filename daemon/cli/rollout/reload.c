@@ -175,10 +175,10 @@ static enum exit_code plan_and_replace(const struct options *options, struct con
 
 	if (!has_answered && options->dry_run)
 		result = client_failed("reload", &error);
-	/* Ignore an outage objection if the configuration is already in use: the reload is then not
-	 * what stops the role. */
-	const bool objects = has_answered && plan.verdict.objection != EDIT_ACCEPTED &&
-	                     !(plan.is_current && plan.verdict.objection == EDIT_OUTAGE);
+	/* If the configuration is already in use, the reload stops no role and adds no risk. */
+	const bool objects =
+	    has_answered && plan.verdict.objection != EDIT_ACCEPTED &&
+	    !(plan.is_current && (plan.verdict.objection & (EDIT_OUTAGE | EDIT_NEEDS_FORCE)) != 0);
 
 	if (plan.obstacle != NULL)
 		(void)fprintf(stderr, "failoverd: reload: %s\n", plan.obstacle);

@@ -29,7 +29,6 @@ enum {
 static const struct span RETRY_FIRST = {1000000000LL}, RETRY_MAX = {300 * 1000000000LL};
 
 struct notifier {
-	struct given given; /* what was given to the running command */
 	struct notifier_settings settings;
 	struct notice_past past;
 	struct spool *spool;        /* owned */
@@ -131,9 +130,7 @@ static void on_ended(void *context, const struct program_end *end)
 		succeed(notifier);
 		return;
 	}
-	program_describe(end, &notifier->given, notifier->why, sizeof notifier->why);
-	if (notifier->delay.ns == 0 && strstr(notifier->why, end->last_line) == NULL)
-		log_write(log_of(notifier), LEVEL_INFO, "notifications: %s", end->last_line);
+	program_describe(end, &(struct given){0}, notifier->why, sizeof notifier->why);
 	try_later(notifier);
 }
 
@@ -165,7 +162,6 @@ static enum code start(struct notifier *notifier, const struct command *command,
 	    .name = "notify"};
 	const struct program_events events = {
 	    .context = notifier, .line = on_line, .ended = on_ended};
-	notifier->given = (struct given){.command = command, .secret_files = options.secret_files};
 	return program_start(&notifier->program, notifier->settings.loop, &options,
 	                     notifier->settings.config->notify_timeout, &events, error);
 }

@@ -43,8 +43,7 @@ struct lane {
 	unsigned count;
 	struct entry waiting[WAITING_MAX];
 	enum state running;
-	struct program *program; /* the running command, or NULL; owned */
-	struct given given;
+	struct program *program;     /* the running command, or NULL; owned */
 	char failure[FAILURE_BYTES]; /* how the last finished command failed; "" if it succeeded */
 };
 
@@ -105,7 +104,7 @@ static void on_ended(void *context, const struct program_end *end)
 	char problem[PROGRAM_TEXT_BYTES];
 	program_close(lane->program);
 	lane->program = NULL;
-	program_describe(end, &lane->given, problem, sizeof problem);
+	program_describe(end, &(struct given){0}, problem, sizeof problem);
 	finish(lane, program_status(end) == 0 ? NULL : problem);
 }
 
@@ -139,8 +138,6 @@ static enum code start(struct lane *lane, struct entry change, struct error *err
 	    .user = account_user(account),
 	    .name = "notify"};
 	const struct program_events events = {.context = lane, .ended = on_ended};
-	lane->given =
-	    (struct given){.command = options.command, .secret_files = options.secret_files};
 	return program_start(&lane->program, states->settings.loop, &options,
 	                     config->notify_timeout, &events, error);
 }

@@ -67,11 +67,12 @@ static void prepare(const struct http *http)
 	if (settings->accepts_any_server) {
 		(void)libcurl->set(curl, CURLOPT_SSL_VERIFYPEER, 0L);
 		(void)libcurl->set(curl, CURLOPT_SSL_VERIFYHOST, 0L);
-	} else {
-		/* A witness gains nothing from HTTP/2. Probes may use it, because a probed server
-		 * may speak nothing else. */
-		(void)libcurl->set(curl, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
 	}
+	/* A witness gains nothing from HTTP/2, but a probed server may speak nothing else. */
+	if (!settings->is_of_probe)
+		(void)libcurl->set(curl, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
+	else if (settings->ca != NULL)
+		(void)libcurl->set(curl, CURLOPT_CAPATH, NULL);
 }
 
 enum code http_open(struct http **http, const struct http_settings *settings, struct error *error)
@@ -146,6 +147,9 @@ static enum code perform(const struct http *http, struct reply *reply, struct er
 	(void)libcurl->set(http->curl, CURLOPT_ERRORBUFFER, NULL);
 	(void)libcurl->get(http->curl, CURLINFO_RESPONSE_CODE, &status);
 	reply->response->status = (unsigned)status;
+	reply->response->is_untrusted = result == CURLE_PEER_FAILED_VERIFICATION;
+	if (result == CURLE_SSL_CACERT_BADFILE && http->settings.is_of_probe)
+		return error_set(error, CODE_UNSUPPORTED, "%s", details);
 	return result == CURLE_OK || reply->has_enough
 	           ? CODE_OK
 	           : libcurl_fail(libcurl, result, details, error);

@@ -32,12 +32,15 @@ static enum code shake_hands(const struct libcurl *api, CURL *curl, struct valid
 	const struct curl_certinfo *chain = NULL;
 
 	(void)api->set(curl, CURLOPT_PROXY, "");
-	(void)api->set(curl, CURLOPT_SSL_VERIFYPEER, 0L);
 	(void)api->set(curl, CURLOPT_CONNECT_ONLY, 1L);
 	(void)api->set(curl, CURLOPT_CERTINFO, 1L);
 	(void)api->set(curl, CURLOPT_ERRORBUFFER, details);
 	const CURLcode result = api->perform(curl);
 	(void)api->set(curl, CURLOPT_ERRORBUFFER, NULL);
+	if (result == CURLE_PEER_FAILED_VERIFICATION || result == CURLE_SSL_CACERT_BADFILE)
+		return error_set(
+		    error, result == CURLE_SSL_CACERT_BADFILE ? CODE_UNSUPPORTED : CODE_DENIED,
+		    "%s", details[0] != '\0' ? details : api->explain(result));
 	if (result != CURLE_OK)
 		return libcurl_fail(api, result, details, error);
 	if (api->get(curl, CURLINFO_CERTINFO, &chain) != CURLE_OK || chain == NULL ||
@@ -49,9 +52,22 @@ static enum code shake_hands(const struct libcurl *api, CURL *curl, struct valid
 	return CODE_OK;
 }
 
-enum code tls_read_validity(const char *host, uint16_t port, const char *name,
-                            struct validity *validity, struct error *error)
+static void set_trust(const struct libcurl *api, CURL *curl, const struct tls_server *server)
 {
+	(void)api->set(curl, CURLOPT_SSL_VERIFYPEER, server->is_verified ? 1L : 0L);
+	(void)api->set(curl, CURLOPT_SSL_VERIFYHOST,
+	               server->is_verified || server->name != NULL ? 2L : 0L);
+	if (!server->is_verified || server->ca == NULL)
+		return;
+	(void)api->set(curl, CURLOPT_CAINFO, server->ca);
+	(void)api->set(curl, CURLOPT_CAPATH, NULL);
+}
+
+enum code tls_read_validity(const struct tls_server *server, struct validity *validity,
+                            struct error *error)
+{
+	const char *host = server->host, *name = server->name;
+	const uint16_t port = server->port;
 	struct libcurl api;
 	char url[PLACE_BYTES + 8], place[PLACE_BYTES];
 	const bool has_brackets = strchr(host, ':') != NULL;
@@ -72,7 +88,7 @@ enum code tls_read_validity(const char *host, uint16_t port, const char *name,
 	} else {
 		(void)api.set(curl, CURLOPT_URL, url);
 		(void)api.set(curl, CURLOPT_CONNECT_TO, places);
-		(void)api.set(curl, CURLOPT_SSL_VERIFYHOST, name != NULL ? 2L : 0L);
+		set_trust(&api, curl, server);
 		code = shake_hands(&api, curl, validity, error);
 	}
 	api.cleanup(curl);

@@ -573,6 +573,8 @@ static enum code try_once(const struct http *http, struct exchange *exchange,
 	const bool is_prepared = failure == 0;
 	if (is_prepared)
 		failure = send_request(exchange);
+	response->is_untrusted =
+	    exchange->trust == SERVER_REFUSED && exchange->refusal.code == CODE_DENIED;
 	*repeat = is_prepared && is_worth_repeating(exchange, failure);
 	if (failure == 0)
 		failure = read_head(exchange, response);

@@ -14,6 +14,7 @@
 #include <stdlib.h>
 #include <uv.h>
 
+#include "daemon/platform/windows/pem.h"
 #include "daemon/platform/windows/system.h"
 
 enum { INPUT_BYTES = 64 * 1024 }; /* a TLS record has at most 18 KiB */
@@ -129,7 +130,20 @@ static enum code shake_hands(struct handshake *shake, struct error *error)
 	return status == SEC_E_OK ? CODE_OK : fail_handshake((DWORD)status, error);
 }
 
-static enum code read_certificate(struct handshake *shake, const char *name,
+static enum code check_signer(struct crypt32 *lib, const CERT_CONTEXT *certificate, const char *ca,
+                              struct error *error)
+{
+	HCERTSTORE authorities = NULL;
+
+	if (ca != NULL && pem_load_certificates(lib, ca, &authorities, error) != CODE_OK)
+		return error->code = CODE_UNSUPPORTED;
+	const enum code code = trust_check_chain(lib, certificate, authorities, error);
+	if (authorities != NULL)
+		(void)lib->close_store(authorities, 0);
+	return code;
+}
+
+static enum code read_certificate(struct handshake *shake, const struct tls_server *server,
                                   struct validity *validity, struct error *error)
 {
 	struct crypt32 lib;
@@ -146,8 +160,11 @@ static enum code read_certificate(struct handshake *shake, const char *name,
 		                 text_reason((DWORD)status).text);
 	validity->begin_s = crypt32_time_ms(certificate->pCertInfo->NotBefore) / 1000;
 	validity->end_s = crypt32_time_ms(certificate->pCertInfo->NotAfter) / 1000;
-	if (name != NULL)
-		code = trust_check_name(&lib, certificate, name, error);
+	if (server->name != NULL || server->is_verified)
+		code = trust_check_name(&lib, certificate,
+		                        server->name != NULL ? server->name : server->host, error);
+	if (code == CODE_OK && server->is_verified)
+		code = check_signer(&lib, certificate, server->ca, error);
 	(void)lib.free(certificate);
 	return code;
 }
@@ -178,27 +195,28 @@ static enum code acquire_credentials(struct handshake *shake, struct error *erro
 	                                      text_reason((DWORD)status).text);
 }
 
-enum code tls_read_validity(const char *host, uint16_t port, const char *name,
-                            struct validity *validity, struct error *error)
+enum code tls_read_validity(const struct tls_server *server, struct validity *validity,
+                            struct error *error)
 {
 	struct handshake *shake = calloc(1, sizeof *shake);
 
 	if (shake == NULL)
 		return error_set(error, CODE_UNSUPPORTED, "out of memory");
 	SecInvalidateHandle(&shake->context);
-	(void)text_to_wide(name != NULL ? name : host, shake->name, TEXT_PATH_UNITS);
+	(void)text_to_wide(server->name != NULL ? server->name : server->host, shake->name,
+	                   TEXT_PATH_UNITS);
 	enum code code = acquire_credentials(shake, error);
 	if (code != CODE_OK) {
 		free(shake);
 		return code;
 	}
-	code = connect_to(host, port, &shake->socket, error);
+	code = connect_to(server->host, server->port, &shake->socket, error);
 	if (code == CODE_OK) {
 		code = shake_hands(shake, error);
 		(void)closesocket(shake->socket);
 	}
 	if (code == CODE_OK)
-		code = read_certificate(shake, name, validity, error);
+		code = read_certificate(shake, server, validity, error);
 	if (SecIsValidHandle(&shake->context))
 		(void)shake->sspi->DeleteSecurityContext(&shake->context);
 	(void)shake->sspi->FreeCredentialsHandle(&shake->credentials);

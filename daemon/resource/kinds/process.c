@@ -10,7 +10,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "config/redact.h"
 #include "config/service.h"
 #include "daemon/base/log_throttle.h"
 #include "daemon/base/timer.h"

@@ -11,12 +11,15 @@
 
 /* The exit status of `failoverd internal probe` for CODE_UNSUPPORTED; "unknown" in the LSB. */
 enum { PROBE_EXIT_CANNOT_RUN = 4 };
+/* The exit status for CODE_DENIED from an http or tls probe. */
+enum { PROBE_EXIT_UNTRUSTED = 5 };
 
 /* Runs the probe. Returns CODE_OK if it succeeded, and CODE_UNSUPPORTED if this host could not run
  * it, which proves nothing. Any other error describes the wrong answer, or why there was none. */
 enum code probe_ask(enum probe_kind kind, const struct probe_question *question,
                     struct error *error);
 
+/* These return CODE_DENIED only if another host has a certificate that cannot be verified. */
 enum code probe_ask_http(const struct probe_question *question, struct error *error);
 enum code probe_ask_tls(const struct probe_question *question, struct error *error);
 /* Checks that this host has what probe_ask_http and probe_ask_tls need. */

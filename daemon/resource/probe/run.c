@@ -39,7 +39,7 @@ enum probe_change probe_count_add(struct probe_count *count, bool has_succeeded)
 
 static const struct span FIRST_PAUSE = {100 * 1000000LL};
 
-enum { REASON_BYTES = 128 };
+enum { REASON_BYTES = 192 };
 
 struct probe_run {
 	struct probe_run_options options;
@@ -47,7 +47,6 @@ struct probe_run {
 	struct timer *timer; /* owned */
 	struct instant began;
 	struct span pause; /* the time from the start of one run to the start of the next */
-	struct log_throttle throttle;
 	char obstacle[DETAIL_BYTES]; /* why the last run could not be executed, or "" */
 	bool is_on;
 	bool has_answered; /* the run has a result, and its remaining processes are being killed */
@@ -84,33 +83,45 @@ static void set_next(struct probe_run *run, bool has_succeeded)
 }
 
 /* Returns whether the probe could not be carried out. A built-in probe has a verdict only if it
- * exits with 0 or 1. It exits with PROBE_EXIT_CANNOT_RUN if it could not ask, and on Windows with
- * other numbers if it aborts or cannot be loaded. */
+ * exits with 0, 1 or PROBE_EXIT_UNTRUSTED. It exits with PROBE_EXIT_CANNOT_RUN if it could not ask,
+ * and on Windows with other numbers if it aborts or cannot be loaded. */
 static bool could_not_ask(const struct probe_run *run, struct task_end end)
 {
-	return end.could_not_run || (run->options.probe->kind != PROBE_EXEC && end.exited &&
-	                             end.number != 0 && end.number != 1);
+	return end.could_not_run ||
+	       (run->options.probe->kind != PROBE_EXEC && end.exited && end.number != 0 &&
+	        end.number != 1 && end.number != PROBE_EXIT_UNTRUSTED);
+}
+
+/* An inherited probe used to accept any certificate, and the file cannot get a key for it until all
+ * members are upgraded. Its server has answered the handshake, so the role may stay and move. But
+ * no request was sent, so the resource is reported as not monitored. */
+static bool excuse_if_inherited(struct probe_run *run, struct task_end end)
+{
+	if (!run->options.probe->is_inherited || !probe_takes_input(run->options.probe) ||
+	    !end.exited || end.number != PROBE_EXIT_UNTRUSTED)
+		return false;
+	run->obstacle[0] = '\0';
+	text_append(run->obstacle, sizeof run->obstacle, "%s", end.last_line);
+	task_kill(run->task);
+	set_next(run, true);
+	run->options.answered(run->options.context, PROBE_SUCCEEDED, NULL);
+	return true;
 }
 
 static void on_ended(void *context, const char *problem)
 {
 	struct probe_run *run = context;
-	const struct resource *resource = run->options.resource;
 	const struct task_end end = task_end(run->task);
 	char reason[REASON_BYTES];
 	if (run->has_answered)
 		return; /* the run has already timed out */
 	run->has_answered = true;
+	if (excuse_if_inherited(run, end))
+		return;
 	/* The output of a built-in probe is the complete reason. */
 	const bool is_plain =
 	    run->options.probe->kind != PROBE_EXEC && end.exited && end.last_line[0] != '\0';
 	(void)snprintf(reason, sizeof reason, "%s", is_plain ? end.last_line : problem);
-	/* If output was redacted from the failure's reason, write it to this host's log only. */
-	if (problem != NULL && !is_plain && strstr(problem, end.last_line) == NULL &&
-	    log_throttle_is_due(&run->throttle, problem))
-		log_output(resource->context->log, resource->config->name, LEVEL_INFO,
-		           "resource %s: output of the failed probe: %s", resource->config->name,
-		           end.last_line);
 	task_kill(run->task); /* kills any processes that the probe left behind */
 	set_next(run, problem == NULL);
 	if (problem == NULL)
@@ -135,17 +146,19 @@ static void on_task_gone(void *context)
 static enum code start(struct probe_run *run, struct error *error)
 {
 	struct command command;
-	probe_command(run->options.probe, &command);
+	const struct config_probe *probe = run->options.probe;
+	probe_command_for(run->options.resource->context->config, probe, &command);
 	const struct task_options options = {
 	    .resource = run->options.resource,
 	    .what = run->options.what,
 	    .event = "probe",
 	    .command = &command,
+	    .input = probe_takes_input(probe) ? &probe->words : NULL,
 	    .user = account_user(run->options.account),
 	    .is_quiet = true,
 	    /* Built-in probes take absolute paths, and their account may have no access to the
 	     * resource's directory. */
-	    .ignores_directory = run->options.probe->kind != PROBE_EXEC,
+	    .ignores_directory = probe->kind != PROBE_EXEC,
 	};
 	const struct task_events events = {.context = run, .ended = on_ended, .gone = on_task_gone};
 	*error = run->options.account->error;

@@ -83,19 +83,21 @@ END_TEST
 
 START_TEST(a_name_server_adds_a_resource_that_points_to_the_address)
 {
-	struct files *files = add(&(struct role_words){"ledger", "10.0.0.100/24", "books",
-	                                               "Books.example.org.", "10.0.0.5, 10.0.0.6"},
-	                          "ledger");
+	struct files *files =
+	    add(&(struct role_words){"ledger", "10.0.0.100/24", "books", "Books.example.org.",
+	                             "10.0.0.5, 10.0.0.6", "/etc/dns.key"},
+	        "ledger");
 	const struct config_resource *name = &files->config.resources[2];
 	struct new_role other = {0};
 	struct error error;
 
 	ck_assert_str_eq(name->record, "books.example.org");
 	ck_assert_str_eq(name->target, "10.0.0.100");
+	ck_assert_str_eq(name->tsig_key, "/etc/dns.key");
 	ck_assert(new_role_exists(&files->role, &files->config, "", false));
 	ck_assert_int_eq(new_role_read(&other,
 	                               &(struct role_words){"other", "10.0.0.101", NULL,
-	                                                    "books.example.org", NULL},
+	                                                    "books.example.org", NULL, NULL},
 	                               &error),
 	                 CODE_OK);
 	ck_assert_int_eq(new_role_check_unique(&other, &files->config, &error), CODE_EXISTS);

@@ -201,8 +201,7 @@ def test_a_new_digest_key_is_not_shown_as_a_change_of_every_command(hosts):
     file_of(hosts.alpha).write_text(hosts.configuration.replace("digest_key = 5", "digest_key = 6"))
     assert not [line for line in plan(hosts.alpha) if "[resource app]" in line]
     assert (
-        "private values are not compared, since digest_key changes: "
-        "a change to one of them is not shown"
+        "secrets are not compared, since digest_key changes: a change to one of them is not shown"
     ) in plan(hosts.alpha)
     file_of(hosts.alpha).write_text(file_of(hosts.alpha).read_text().replace("/bin/", "/usr/bin/"))
     assert [line for line in plan(hosts.alpha) if "[resource app] command" in line]

@@ -488,12 +488,13 @@ def test_configurations_that_differ_only_in_a_secret_are_not_the_same(cluster):
     text = cluster.config.read_text()
     for member in cluster.alpha, cluster.beta:
         notify = f"notify = /bin/true --password=secret-of-{member.name}\n"
+        notify += "allow_secret_arguments = yes\n"
         cluster.config.write_text(text.replace("[cluster]\n", "[cluster]\n" + notify))
         member.start().ready()
     result = until(
         lambda: (r := cluster.alpha.ask("config", "diff", "beta")).stdout and r, "beta answers"
     )
-    assert result.returncode == REFUSED and "+ notify = /bin/true *** #" in result.stdout
+    assert result.returncode == REFUSED and "+ notify = /bin/true --password=*** #" in result.stdout
     assert "secret-of" not in result.stdout
 
 

@@ -17,7 +17,7 @@ static const struct {
 	const char *text;
 } rows[] = {
     {"/bin/test 'a b' = 'a b'", "/bin/echo off", true, true, "powered off and verified"},
-    {"/bin/true", "/bin/echo no route", true, false, "output is not \"off\": ***"},
+    {"/bin/true", "/bin/echo no route", true, false, "output is not \"off\": no route"},
     {"/bin/true", "/bin/true", true, false, "output is not \"off\""},
     {"/bin/true", NULL, false, true, "not verified"},
     {"/bin/false", "/bin/true", true, false, "off: exited with status 1"},

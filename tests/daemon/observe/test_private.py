@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Private values stay on their host: a witness whose own file lacks them learns none, however
-talkative the programs are."""
+"""Secrets stay out of the log and on their host: a witness whose own file lacks them learns none,
+however talkative the programs are. Nothing else is masked."""
 
 import json
 import os
@@ -33,25 +33,27 @@ def reload(member):
 
 
 def talkative(cluster, path):
-    """The text of a file in which each private value begins with "sesame"."""
-    blab = script(path / "blab", 'echo "refused ${1#-p} $2 $DB_PASS $FROM_FILE"; exit 1')
-    tell = script(path / "tell", f'env >>{path}/told; echo "unsent $1"; exit 1')
+    """The text of a file in which each secret begins with "sesame"."""
+    blab = script(path / "blab", 'echo "refused ${1#*=} $2 $DB_PASS $FROM_FILE"; exit 1')
+    tell = script(path / "tell", f'env >>{path}/told; echo "unsent $2"; exit 1')
     agent = script(path / "agent", 'echo "no login with $(grep pin=)"; exit 1')
     (path / "secret").touch(0o600)
     (path / "secret").write_text("sesameFile\n")
     sleeper = "type = process\ncommand = /bin/sleep 1000\nstart_timeout = 5s\nprobe"
     resources = {
-        "args": f"type = process\ncommand = {blab} -psesameP a:sesameU\n"
+        "args": f"type = process\ncommand = {blab} --password=sesameP --prot\n"
         "environment = DB_PASS=sesameEnv",
         "file": f"type = process\ncommand = {blab}\nsecret_files = FROM_FILE={path}/secret",
-        "query": f"{sleeper} = http http://127.0.0.1:{free_port()}/?sesameQuery match sesameText",
-        "exec": f"{sleeper} = exec {blab} sesameProbe",
-        "operand": "type = process\ncommand = /bin/sh /sesameScript",
+        "query": f"{sleeper} = http http://127.0.0.1:{free_port()}/?token=sesameQuery match fine",
+        "exec": f"{sleeper} = exec {blab} --token=sesameProbe",
+        "operand": "type = process\ncommand = /bin/sh /absent",
     }
     return (
         cluster.config.read_text()
         .replace(
-            "[cluster]\n", f"[cluster]\nnotify = {tell} sesameNotify\n{USER and 'notify_' + USER}"
+            "[cluster]\n",
+            f"[cluster]\nallow_secret_arguments = yes\nnotify = {tell} --token sesameNotify\n"
+            f"{USER and 'notify_' + USER}",
         )
         .replace("resources = app", "resources = app, " + ", ".join(resources))
         + "".join(
@@ -64,7 +66,7 @@ resources = spare
 type = script
 start = /bin/true
 stop = /bin/true
-standby = {blab} sesameStandby unready
+standby = {blab} --pin=sesameStandby unready
 {USER}[role fenced]
 nodes = beta, alpha
 resources = job
@@ -83,7 +85,7 @@ pin = sesameFence
 
 
 @pytest.mark.ci
-def test_no_private_value_leaves_the_host(cluster, tmp_path):
+def test_no_secret_is_logged_or_leaves_the_host_and_nothing_else_is_masked(cluster, tmp_path):
     cluster.found()
     alpha, w1, text = cluster.alpha, cluster.w1, talkative(cluster, tmp_path)
     alpha.places["config"] = tmp_path / "alpha.ini"
@@ -105,6 +107,8 @@ def test_no_private_value_leaves_the_host(cluster, tmp_path):
         "diff": w1.ask("config", "diff", "alpha").stdout,
         "heartbeats": json.dumps(w1.status()),
         "status": json.dumps(alpha.status()),
+        "log": alpha.log,
+        "own check": alpha.command("check", *alpha.options()).stdout,
         "notifications": (tmp_path / "told").read_text(),
     }
     for member in w1, alpha:
@@ -117,12 +121,12 @@ def test_no_private_value_leaves_the_host(cluster, tmp_path):
         if (found := set(re.findall(f"sesame[A-Z]\\w*|{DIGEST_KEY}", text)))
     } == {}
 
-    assert "refused *** *** ***" in shown["heartbeats"]
+    assert "refused *** --prot ***" in shown["heartbeats"]
     assert "+ environment = DB_PASS=*** #" in shown["diff"]
-    for words in "unsent ***", "pin=***", "/?*** match ***", "operand script: ***":
+    for words in "unsent ***", "pin=***", "/?token=*** match fine", "operand script: /absent":
         assert words in shown["w1.tar"], words
-    for value in "sesameP ", "sesameFile", "sesameProbe", "sesameNotify":
-        assert value in alpha.log
+    for words in "args: refused *** --prot ***", "file: refused    ***", "unsent ***":
+        assert words in alpha.log
 
 
 @pytest.mark.parametrize("has_key", [True, False])
@@ -134,7 +138,7 @@ def test_members_compare_arguments_or_say_that_they_cannot(cluster, has_key):
     assert done.returncode == DONE and "nothing changes\n" not in done.stdout, done
     diff = until(lambda: alpha.ask("config", "diff", "beta").stdout, "beta answers")
     if has_key:
-        assert re.search(r"\[resource app\](\n +[-+] command = /bin/sleep \*{3} #\w+){2}$", diff)
+        assert re.search(r"\[resource app\](\n +[-+] command = /bin/sleep [12]000){2}$", diff)
         until(lambda: alpha.status()["roles"][0]["nodes"][1]["config_differs"], "alpha notices")
     else:
         assert "are not compared" in diff

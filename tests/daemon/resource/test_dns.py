@@ -143,7 +143,7 @@ def follow(secondary, primary, forwards):
 def add_name(cluster, server, key=True, servers=None):
     """Before the program, which must not wait for it."""
     text = cluster.config.read_text().replace("resources = app", "resources = name, app")
-    signed = f"tsig_key = {server.key}\n" if key else ""
+    signed = f"tsig_key = {server.key}\n" if key else "allow_unsigned = yes\n"
     cluster.config.write_text(
         text + f"[resource name]\ntype = dns\nrecord = {NAME}\n{signed}"
         f"server = {servers or server.address}\n"
@@ -529,7 +529,7 @@ def check(tmp_path, server, more="", servers=()):
     host.write(
         host.good().replace("resources = app", "resources = app, name")
         + f"[resource name]\ntype = dns\nrecord = {NAME}\n"
-        f"server = {', '.join(servers) or server.address}\n{USER}{more}"
+        f"server = {', '.join(servers) or server.address}\nallow_unsigned = yes\n{USER}{more}"
     )
     return host.check()
 

@@ -30,7 +30,7 @@ START_TEST(a_node_is_fit_while_the_command_finds_it)
 	stage_command(&add_follow(stage)->start, "/bin/sh -c 'echo looking; test -e here'");
 	stage_open(stage);
 	stage_until(stage, stage_is_unfit, "it is not here");
-	ck_assert_str_eq(stage->roles[0].unfit_why, "the command exited with status 1: ***");
+	ck_assert_str_eq(stage->roles[0].unfit_why, "the command exited with status 1: looking");
 	(void)snprintf(flag, sizeof flag, "%s/here", stage->directory);
 	FILE *file = fopen(flag, "we");
 	ck_assert_ptr_nonnull(file);

@@ -82,12 +82,14 @@ END_TEST
 START_TEST(a_start_without_an_answer_fails_and_says_what_was_missing)
 {
 	struct stage *stage = stage_new();
-	web(stage, "/bin/sleep 60", "exec /bin/sh -c 'echo NO TABLE | tr A-Z a-z; exit 4'")
-	    ->start_timeout = span_ms(3000);
+	web(stage, "/bin/sleep 60", "exec /bin/sh -c 'echo no table; exit 4'")->start_timeout =
+	    span_ms(3000);
 	stage_open(stage);
 	stage_start_fails(stage, 0, 1);
-	ck_assert_str_eq(stage->now->why, "resource web: did not start within 3s: probe exec "
-	                                  "/bin/sh *** failed: exited with status 4: no table");
+	ck_assert_str_eq(
+	    stage->now->why,
+	    "resource web: did not start within 3s: probe exec "
+	    "/bin/sh -c 'echo no table; exit 4' failed: exited with status 4: no table");
 	stage_release(stage, 0, 1, false);
 	stage_close(stage);
 }
@@ -103,9 +105,10 @@ START_TEST(a_resource_that_does_not_answer_any_more_is_restarted_in_place)
 	stage_write(stage, "up", "");
 	stage_until(stage, was_restarted, "it is restarted");
 	ck_assert_int_ne(stage_view(stage, "web").pid, pid);
-	ck_assert(stage_logged(stage, "probe exec /usr/bin/test *** failed: exited with status 1; "
-	                              "the resource fails after 2 in a row"));
-	ck_assert(stage_logged(stage, "probe exec /usr/bin/test *** failed 2 times in a row: "
+	ck_assert(stage_logged(stage,
+	                       "probe exec /usr/bin/test -s up failed: exited with status 1; "
+	                       "the resource fails after 2 in a row"));
+	ck_assert(stage_logged(stage, "probe exec /usr/bin/test -s up failed 2 times in a row: "
 	                              "exited with status 1; restart 1, 3 allowed"));
 	stage_release(stage, 0, 1, false);
 	stage_close(stage);
@@ -260,7 +263,7 @@ START_TEST(a_standby_whose_probe_fails_is_not_fit_until_it_succeeds)
 	stage->roles[0].may_act = false;
 	stage_open(stage);
 	stage_until(stage, stage_is_unfit, "it is not fit");
-	ck_assert_str_eq(stage->roles[0].unfit_why, "probe exec /usr/bin/test *** failed 2 "
+	ck_assert_str_eq(stage->roles[0].unfit_why, "probe exec /usr/bin/test -s disk failed 2 "
 	                                            "times in a row: exited with status 1");
 	stage_write(stage, "disk", "here");
 	stage_until(stage, stage_is_fit, "it is fit");

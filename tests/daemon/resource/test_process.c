@@ -141,7 +141,7 @@ START_TEST(it_is_up_when_it_says_so)
 	ck_assert_uint_eq(stage->roles[0].started, 0);
 	close(open(path_of(stage, "go"), O_WRONLY));
 	stage_until(stage, is_started, "the role is up");
-	ck_assert_str_eq(stage_view(stage, "db").detail, "***"); /* it repeats an argument */
+	ck_assert_str_eq(stage_view(stage, "db").detail, "serving");
 	stage_release(stage, 0, 1, false);
 	ck_assert_str_eq(stage_view(stage, "db").detail, "");
 	stage_close(stage);

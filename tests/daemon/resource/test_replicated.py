@@ -685,17 +685,14 @@ def test_a_move_without_quorum_says_so(pair):
         )
 
 
-def test_the_reason_that_a_secret_file_hides_is_in_the_log(pair):
+def test_a_secret_file_does_not_hide_the_reason_of_a_failure(pair):
     secret = pair.root / "secret"
     secret.write_text("of the replication\n")
     secret.chmod(0o600)
     pair.fault(pair.beta, "rebuild", "echo wrong password; exit 1")
     pair.write(f"secret_files = FAILOVERD_SECRET={secret}\n").start()
     pair.must(pair.w1, "seed", "web", "alpha")
-    until(
-        lambda: "see the log on that node" in pair.copy(pair.beta)["text"],
-        "the status refers to it",
-    )
+    until(lambda: "wrong password" in pair.copy(pair.beta)["text"], "the status quotes it")
     pair.logs(pair.beta, "wrong password")
 
 

@@ -24,6 +24,7 @@ APP = f"""
 type    = process
 command = /usr/bin/env PASSWORD={SECRET} /usr/bin/sleep infinity
 user    = nobody
+allow_secret_arguments = yes
 """
 BY_HAND = """
 [role extra]
