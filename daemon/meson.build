@@ -204,6 +204,7 @@ command_sources = files(
   'cli/join/guest.c',
   'cli/join/inviter.c',
   'cli/join/link.c',
+  'cli/join/token.c',
   'cli/journal/cause.c',
   'cli/journal/inquiry.c',
   'cli/journal/merge.c',

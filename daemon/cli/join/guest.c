@@ -285,6 +285,11 @@ enum code guest_open(struct guest **guest, const struct guest_settings *settings
 	return CODE_OK;
 }
 
+const struct join_session *guest_session(const struct guest *guest)
+{
+	return &guest->session;
+}
+
 static void closed(uv_handle_t *handle)
 {
 	struct guest *guest = handle->data; /* every handle points to its guest */

@@ -47,5 +47,7 @@ struct guest;
 
 enum code guest_open(struct guest **guest, const struct guest_settings *settings,
                      struct error *error);
+/* Returns the session of a guest that has been accepted, borrowed until guest_close. */
+const struct join_session *guest_session(const struct guest *guest);
 /* Frees the guest from the event loop, once all queued data has been sent. Accepts NULL. */
 void guest_close(struct guest *guest);

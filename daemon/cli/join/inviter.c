@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "daemon/cli/join/link.h"
+#include "daemon/cli/join/token.h"
 #include "daemon/platform/platform.h"
 
 enum {
@@ -40,6 +41,8 @@ struct visitor {
 struct inviter {
 	struct inviter_settings settings;
 	struct join_token tokens[MEMBERS_MAX];
+	/* The key of the new host that has used each token first; all zero until then. */
+	struct public_key holders[MEMBERS_MAX];
 	uv_tcp_t listener;
 	uv_timer_t timer;
 	unsigned open; /* the number of open libuv handles */
@@ -48,6 +51,13 @@ struct inviter {
 	bool is_complete, is_over;
 	struct visitor visitors[INVITER_VISITORS_MAX];
 };
+
+static void make_token(struct inviter *inviter, uint8_t index)
+{
+	randombytes_buf(&inviter->tokens[index], sizeof *inviter->tokens);
+	if (inviter->settings.answered != NULL)
+		token_promise_proof(&inviter->tokens[index]);
+}
 
 static void dismiss(struct visitor *visitor)
 {
@@ -189,6 +199,18 @@ static bool read_request(struct visitor *visitor, uint8_t *message, size_t lengt
 	       join_guest_read(message + JOIN_KEY_BYTES + JOIN_HEAD_BYTES, said, &visitor->guest);
 }
 
+/* A token has been in a process list once it is used, and perhaps in the log of sudo. Nobody else
+ * knows the public key of a new host yet, so that key lets only the same host try again. */
+static bool claim_token(const struct visitor *visitor)
+{
+	struct public_key *holder = &visitor->inviter->holders[visitor->token];
+	if (visitor->inviter->settings.answered != NULL)
+		return true;
+	if (sodium_is_zero(holder->bytes, sizeof holder->bytes))
+		*holder = visitor->guest.key;
+	return sodium_memcmp(holder, &visitor->guest.key, sizeof *holder) == 0;
+}
+
 static void take_request(struct visitor *visitor, uint8_t *message, size_t length)
 {
 	struct inviter *inviter = visitor->inviter;
@@ -211,6 +233,12 @@ static void take_request(struct visitor *visitor, uint8_t *message, size_t lengt
 	}
 	if (inviter->is_over) {
 		refuse(visitor, "the invitation for this token has ended; ask for a new token");
+		return;
+	}
+	if (!claim_token(visitor)) {
+		refuse(visitor,
+		       "another host has used this token; stop the command that printed the "
+		       "token, and try again");
 		return;
 	}
 	const struct inviter_guests guests = collect(inviter, visitor);
@@ -278,6 +306,8 @@ static void left(void *context, const char *why)
 	if (stage != VISITOR_ACCEPTED)
 		return;
 	if (!inviter->is_complete) {
+		if (inviter->settings.answered != NULL)
+			make_token(inviter, visitor->token);
 		hooks->left(hooks->context, &visitor->guest);
 		return;
 	}
@@ -391,7 +421,8 @@ enum code inviter_open(struct inviter **inviter, const struct inviter_settings *
 	made->until = instant_plus(platform_now(), settings->limit);
 	made->connect_at = INSTANT_PAST;
 	made->open = 2;
-	randombytes_buf(made->tokens, sizeof made->tokens);
+	for (uint8_t i = 0; i < settings->count; i++)
+		make_token(made, i);
 	(void)uv_tcp_init(settings->loop, &made->listener);
 	(void)uv_timer_init(settings->loop, &made->timer);
 	made->listener.data = made->timer.data = made;
@@ -420,25 +451,35 @@ uint16_t inviter_port(const struct inviter *inviter)
 	return (uint16_t)(port[0] << 8 | port[1]);
 }
 
-bool inviter_send_step(struct inviter *inviter, const char *name, const char *step)
-{
-	for (uint8_t token = 0; token < inviter->settings.count; token++) {
-		struct visitor *visitor = guest_with(inviter, token);
-		if (visitor != NULL && strcmp(visitor->guest.name, name) == 0) {
-			send_message(visitor, JOIN_STEP, step, strlen(step));
-			return true;
-		}
-	}
-	return false;
-}
-
-void inviter_dismiss(struct inviter *inviter, const char *name)
+static struct visitor *guest_named(struct inviter *inviter, const char *name)
 {
 	for (uint8_t token = 0; token < inviter->settings.count; token++) {
 		struct visitor *visitor = guest_with(inviter, token);
 		if (visitor != NULL && strcmp(visitor->guest.name, name) == 0)
-			dismiss(visitor);
+			return visitor;
 	}
+	return NULL;
+}
+
+const struct join_session *inviter_session(struct inviter *inviter, const char *name)
+{
+	const struct visitor *visitor = guest_named(inviter, name);
+	return visitor != NULL ? &visitor->session : NULL;
+}
+
+bool inviter_send_step(struct inviter *inviter, const char *name, const char *step)
+{
+	struct visitor *visitor = guest_named(inviter, name);
+	if (visitor != NULL)
+		send_message(visitor, JOIN_STEP, step, strlen(step));
+	return visitor != NULL;
+}
+
+void inviter_dismiss(struct inviter *inviter, const char *name)
+{
+	struct visitor *visitor = guest_named(inviter, name);
+	if (visitor != NULL)
+		dismiss(visitor);
 }
 
 static void closed(uv_handle_t *handle)

@@ -45,8 +45,8 @@ struct inviter_hooks {
 	 * whatever addresses the guest claims. */
 	void (*joined)(void *context, const struct join_guest *guest, const struct address *from,
 	               const char *words);
-	/* Called when a guest leaves before the file is complete. The guest's token is valid
-	 * again. */
+	/* Called when a guest leaves before the file is complete. Only that guest can use
+	 * its token again. The key of a member is no secret, so in a push the token is replaced. */
 	void (*left)(void *context, const struct join_guest *guest);
 	/* Called when all guests have arrived. Returns the configuration, which stays borrowed
 	 * until `ended`, or NULL on failure. May block. */
@@ -83,6 +83,8 @@ enum code inviter_open(struct inviter **inviter, const struct inviter_settings *
                        struct error *error);
 const struct join_token *inviter_token(const struct inviter *inviter, uint8_t index);
 uint16_t inviter_port(const struct inviter *inviter);
+/* Returns the session with the named guest, borrowed until the next event, or NULL. */
+const struct join_session *inviter_session(struct inviter *inviter, const char *name);
 /* Sends a step to the named guest. Returns false if that guest is not connected. */
 bool inviter_send_step(struct inviter *inviter, const char *name, const char *step);
 /* Ends the connection to the guest of that name, and calls no hook. */

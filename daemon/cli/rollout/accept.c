@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * `failoverd config accept`: this member's end of a push session (session.h). Running it lets the
- * holder of the token change this host's configuration once, which is as powerful as a login.
+ * member that has both the token and its own key change this host's configuration once, which is as
+ * powerful as a login.
  */
 #include <stdio.h>
 #include <string.h>
@@ -11,6 +12,7 @@
 #include "daemon/cli/base/prompt.h"
 #include "daemon/cli/base/transport.h"
 #include "daemon/cli/join/guest.h"
+#include "daemon/cli/join/token.h"
 #include "daemon/main/host.h"
 #include "daemon/platform/process.h"
 
@@ -29,6 +31,8 @@ static const struct step {
 struct accepting {
 	const struct options *options;
 	const char *sender; /* the name of the member that sends the steps */
+	/* the sender, as long as it owes the proof that its token has promised; otherwise NULL */
+	const struct config_member *unproven;
 	struct guest *guest;
 	enum exit_code result;
 	/* a service was changed for a role that is neither complete nor undone */
@@ -148,17 +152,40 @@ static void finish(struct accepting *accepting, bool has_succeeded)
 	guest_close(accepting->guest);
 }
 
+/* The first step carries the proof. Closes the guest if it does not. */
+static bool check_proof(struct accepting *accepting, const cJSON *order)
+{
+	if (accepting->unproven == NULL ||
+	    token_is_proven(guest_session(accepting->guest), accepting->unproven,
+	                    json_string(order, "proof", ""))) {
+		accepting->unproven = NULL;
+		return true;
+	}
+	(void)command_fail(accepting->options,
+	                   "the other host has the token, but not the key that %s lists for %s; "
+	                   "nothing was changed",
+	                   accepting->options->config, accepting->sender);
+	guest_close(accepting->guest);
+	return false;
+}
+
 static char *take_step(void *context, const char *text, size_t length)
 {
 	struct accepting *accepting = context;
 	cJSON *order = cJSON_ParseWithLength(text, length), *result = cJSON_CreateObject();
 	const cJSON *end = json_get(order, "end");
+	const bool is_failure = end != NULL && !(cJSON_IsNumber(end) && end->valueint == EXIT_DONE);
 
+	if (!is_failure && !check_proof(accepting, order)) {
+		cJSON_Delete(order);
+		cJSON_Delete(result);
+		return NULL;
+	}
 	if (end == NULL && json_get(order, "words") != NULL)
 		run_step(accepting, order, result);
 	char *answer = order != NULL && end == NULL ? cJSON_PrintUnformatted(result) : NULL;
 	if (answer == NULL)
-		finish(accepting, cJSON_IsNumber(end) && end->valueint == EXIT_DONE);
+		finish(accepting, end != NULL && !is_failure);
 	cJSON_Delete(order);
 	cJSON_Delete(result);
 	return answer;
@@ -192,6 +219,8 @@ static enum exit_code connect_and_serve(const struct options *options, const str
 		return command_fail(options, "cannot create an event loop: this host may be out of "
 		                             "memory or file descriptors");
 	accepting.sender = config->setup.members[sender].name;
+	if (token_promises_proof(&settings->token))
+		accepting.unproven = &config->members[sender];
 	settings->loop = &loop;
 	settings->port = config->members[sender].port;
 	settings->self.key = host->public;
@@ -215,7 +244,7 @@ static enum exit_code run_config_accept(const struct options *options)
 
 	if (value_address(options->operands[0], &settings.address, &error) != CODE_OK)
 		return command_misused(options, error.text);
-	if (!join_token_read(options->operands[1], &settings.token))
+	if (!token_take(options->operands[1], &settings.token))
 		return command_misused(options, "this is not a token: copy the whole command that "
 		                                "the other member has printed");
 	quiet.only_errors = true;
@@ -235,5 +264,6 @@ const struct subcommand command_config_accept = {
     .run = run_config_accept,
     .summary = "let another member change this host's configuration, once",
     .details = "`failoverd config add-role` or `failoverd config push` on the other member prints "
-	       "this command. Both commands end together, and this one succeeds if the other does.",
+	       "this command. Both commands end together, and this one succeeds if the other does. "
+	       "With - for TOKEN, the token is read from standard input.",
 };

@@ -16,6 +16,8 @@
 #include "daemon/cli/base/prompt.h"
 #include "daemon/cli/base/turns.h"
 #include "daemon/cli/join/inviter.h"
+#include "daemon/cli/join/token.h"
+#include "daemon/main/host.h"
 #include "daemon/platform/console.h"
 #include "daemon/platform/process.h"
 
@@ -41,6 +43,7 @@ struct push_session {
 	uv_loop_t loop;
 	uv_timer_t timer;
 	struct inviter *inviter; /* owned */
+	struct host *host;       /* owned; has only this member's key */
 	/* the address that members connect to, and the one that is bound */
 	struct address address, local_address;
 	struct peer peers[MEMBERS_MAX];
@@ -116,7 +119,7 @@ static void joined(void *context, const struct join_guest *guest, const struct a
 	(void)fflush(stdout);
 }
 
-static void left(void *context, const struct join_guest *guest)
+static void missed(void *context, const struct join_guest *guest)
 {
 	find_peer(context, guest->name)->is_connected = false;
 	(void)fprintf(stderr, "%s: disconnected: `failoverd config accept` has ended there\n",
@@ -150,6 +153,25 @@ static void print_command(struct peer *peer)
 	    "On %s, type as root or administrator:\n\n    failoverd config accept %s %s\n\n",
 	    peer->name, address_string(&peer->session->address).text, peer->token);
 	(void)fflush(stdout);
+}
+
+/* The inviter has replaced the token that the guest used, which may be another peer's. */
+static void left(void *context, const struct join_guest *guest)
+{
+	struct push_session *session = context;
+
+	missed(session, guest);
+	for (uint8_t i = 0; i < session->count; i++) {
+		struct peer *peer = &session->peers[i];
+		char token[JOIN_TOKEN_TEXT_BYTES];
+
+		join_token_format(inviter_token(session->inviter, i), token);
+		if (strcmp(token, peer->token) == 0)
+			continue;
+		memcpy(peer->token, token, sizeof token);
+		if (!peer->has_shell)
+			print_command(peer);
+	}
 }
 
 static void on_shell_exit(uv_process_t *shell, int64_t code, int number)
@@ -284,6 +306,19 @@ static bool exchange(struct push_session *session, struct peer *peer, cJSON *ste
 	return false;
 }
 
+/* Returns the first step, which runs nothing, and proves that this host has the member's key. */
+static cJSON *make_first_step(struct push_session *session, const struct peer *peer)
+{
+	const struct join_session *connection = inviter_session(session->inviter, peer->name);
+	cJSON *step = cJSON_CreateObject();
+	char proof[TOKEN_PROOF_BYTES] = "";
+
+	if (connection != NULL)
+		token_prove(connection, session->host->secret, proof);
+	(void)cJSON_AddStringToObject(step, "proof", proof);
+	return step;
+}
+
 static bool await_peers(struct push_session *session, const struct options *options)
 {
 	while (!session->is_over)
@@ -303,10 +338,11 @@ static bool await_peers(struct push_session *session, const struct options *opti
 		                   "changed: try again, and keep the new tokens secret");
 		return false;
 	}
-	/* Send each member an empty step and wait: a member answers only when a person has
+	/* Send each member the first step and wait: a member answers only when a person has
 	 * confirmed the verification words there, too. */
 	for (uint8_t i = 0; i < session->count; i++)
-		if (!exchange(session, &session->peers[i], cJSON_CreateObject(), PERSON_MS))
+		if (!exchange(session, &session->peers[i],
+		              make_first_step(session, &session->peers[i]), PERSON_MS))
 			return false;
 	return true;
 }
@@ -321,10 +357,12 @@ static bool listen_and_wait(struct push_session *session, const struct options *
 	    .port = port,
 	    .limit = options->has_timeout ? options->timeout : span_ms(PERSON_MS),
 	    .count = session->count,
-	    .hooks = {session, fits, joined, left, NULL, left, ended},
+	    .hooks = {session, fits, joined, left, NULL, missed, ended},
 	    .answered = answered,
 	};
 
+	if (host_open_key(&session->host, options) != EXIT_DONE)
+		return false;
 	if (inviter_open(&session->inviter, &settings, &error) != CODE_OK) {
 		(void)command_fail(options, "%s%s", error.text,
 		                   error.code == CODE_EXISTS
@@ -424,6 +462,7 @@ void push_session_close(struct push_session *session, enum exit_code result)
 	(void)uv_run(&session->loop, UV_RUN_DEFAULT);
 	(void)uv_loop_close(&session->loop);
 	cJSON_Delete(session->result);
+	host_close(session->host);
 	sodium_memzero(session, sizeof *session);
 	free(session);
 }

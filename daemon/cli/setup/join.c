@@ -7,6 +7,7 @@
 #include "config/value.h"
 #include "daemon/cli/base/prompt.h"
 #include "daemon/cli/join/guest.h"
+#include "daemon/cli/join/token.h"
 #include "daemon/cli/setup/first_start.h"
 #include "daemon/cli/setup/invitation.h"
 #include "daemon/platform/process.h"
@@ -71,11 +72,12 @@ static enum code prepare(const struct options *options, struct guest_settings *s
                          struct error *error)
 {
 	char name[ANSWER_BYTES];
+	const bool has_token = token_take(options->operands[1], &settings->token);
 	propose_name(name);
 	enum code code = first_start_is_possible(options, error);
 	if (code == CODE_OK)
 		code = value_address(options->operands[0], &settings->address, error);
-	if (code == CODE_OK && !join_token_read(options->operands[1], &settings->token))
+	if (code == CODE_OK && !has_token)
 		code = error_set(error, CODE_INVALID,
 		                 "this is not a join token; expected %d digits and letters from a "
 		                 "to f, as `failoverd init` prints them",
@@ -145,5 +147,6 @@ const struct subcommand command_join = {
     .summary = "make this host a member of a cluster",
     .details = "`failoverd init` or `failoverd invite` on another host prints this command. "
 	       "Generates the key of this host if there is none, and fetches the configuration. "
-	       "With --start, waits for a quorum as `init` does.",
+	       "With --start, waits for a quorum as `init` does. A script should give - for TOKEN, "
+	       "and the token on standard input.",
 };

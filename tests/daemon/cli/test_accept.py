@@ -4,6 +4,7 @@
 import contextlib
 import re
 import subprocess
+from pathlib import Path
 
 import pytest
 
@@ -86,3 +87,32 @@ def test_a_refusal_of_one_member_fails_on_all(hosts):
         results = [result_of(one) for one in (push, *guests)]
     assert [code for _, code in results] == [REFUSED] * 3, results
     assert "beta: MISSING" in results[0][0] and texts([hosts.beta, hosts.w1]) == before
+
+
+def test_a_token_is_not_in_the_process_list_and_is_replaced_when_its_member_leaves(hosts):
+    edit(hosts)
+    with run(hosts.alpha, "push") as push:
+        used = printed_by(push)["beta"]
+        with run(hosts.beta, *used) as guest:
+            read_until(push, "beta: connected")
+            assert used[2].encode() not in Path(f"/proc/{guest.pid}/cmdline").read_bytes()
+        new = read_until(push, "    failoverd config accept").split()[-3:]
+        with run(hosts.beta, *used) as again:
+            assert "does not accept this token" in result_of(again)[0]
+        with run(hosts.beta, *new):
+            read_until(push, "beta: connected")
+
+
+@pytest.mark.ci
+def test_the_token_changes_nothing_without_the_key_of_the_member_that_pushes(hosts):
+    """beta's file has another key for alpha, so to beta the push comes from a stranger."""
+    edit(hosts)
+    stranger = hosts.beta.make_key(hosts.beta.path / "other.key")
+    before = file_of(hosts.beta).read_text().replace(hosts.alpha.public, stranger)
+    file_of(hosts.beta).write_text(before)
+    with run(hosts.alpha, "push", "--without", "w1") as push:
+        with run(hosts.beta, *printed_by(push)["beta"]) as guest:
+            text, code = result_of(guest)
+        assert code == REFUSED and "has the token, but not the key" in text, text
+        assert result_of(push)[1] == REFUSED
+    assert file_of(hosts.beta).read_text() == before

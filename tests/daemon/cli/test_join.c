@@ -137,6 +137,7 @@ static void come_to(struct visit *visit, struct party *party, uint16_t port,
 	};
 	memset(visit, 0, sizeof *visit);
 	(void)snprintf(settings.self.name, sizeof settings.self.name, "%s", name);
+	settings.self.key.bytes[0] = (uint8_t)name[0]; /* a host keeps its first letter */
 	ck_assert(address_read("127.0.0.1", &settings.address));
 	ck_assert_int_eq(guest_open(&visit->guest, &settings, NULL), CODE_OK);
 }
@@ -195,7 +196,7 @@ START_TEST(a_wrong_token_opens_nothing)
 }
 END_TEST
 
-START_TEST(a_used_token_is_refused_and_valid_again_when_its_guest_leaves)
+START_TEST(a_used_token_is_valid_again_only_for_the_host_that_used_it)
 {
 	struct party party;
 	struct visit first, second;
@@ -210,12 +211,15 @@ START_TEST(a_used_token_is_refused_and_valid_again_when_its_guest_leaves)
 	while (party.left == 0)
 		ck_assert_int_ne(uv_run(&party.fixture.loop, UV_RUN_ONCE), 0);
 	come(&second, &party, 0, "gamma");
+	wait_for(&party, &second.is_over);
+	ck_assert_ptr_nonnull(strstr(second.error.text, "another host has used this token"));
+	come(&second, &party, 0, "beta");
 	wait_for(&party, &second.is_accepted);
 	/* A name that does not fit: the guest hears why, and its token is still valid. */
-	come(&first, &party, 1, "gamma");
+	come(&first, &party, 1, "beta");
 	wait_for(&party, &first.is_over);
 	ck_assert_ptr_nonnull(strstr(first.error.text, "two of one name"));
-	come(&first, &party, 1, "w1");
+	come(&first, &party, 1, "bob");
 	wait_for(&party, &first.is_over);
 	ck_assert_int_eq(first.error.code, CODE_OK);
 	wait_for(&party, &second.is_over);
@@ -417,7 +421,7 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    two_that_come_at_once_get_the_file_when_both_are_there,
 	    a_wrong_token_opens_nothing,
-	    a_used_token_is_refused_and_valid_again_when_its_guest_leaves,
+	    a_used_token_is_valid_again_only_for_the_host_that_used_it,
 	    nobody_gets_a_file_when_the_time_is_over,
 	    strangers_who_take_every_place_keep_no_guest_out,
 	    what_a_guest_says_cannot_begin_a_line_of_the_file,

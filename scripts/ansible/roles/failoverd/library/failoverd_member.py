@@ -183,8 +183,9 @@ class Job:
                 return False
         return True
 
-    def start(self, words, text=None):
-        """Gives the job `text` in the file `new.ini`, which is removed at its end."""
+    def start(self, words, text=None, token=""):
+        """Gives the job `text` in the file `new.ini`, which is removed at its end, and `token` on
+        its standard input, because every user can list its arguments."""
         JOBS.mkdir(mode=0o700, exist_ok=True)
         with self.lock.open("w") as lock:
             try:
@@ -194,11 +195,14 @@ class Job:
             self.code.unlink(missing_ok=True)
             if text is not None:
                 write_private(JOBS / "new.ini", text)
-            with self.output.open("w") as output:
+            reader, writer = os.pipe()
+            with open(writer, "w") as pipe:
+                pipe.write(token)
+            with self.output.open("w") as output, open(reader) as given:
                 subprocess.Popen(
                     ["sh", "-c", '"$@"; echo $? >code; rm -f new.ini', "sh", *words],
                     cwd=JOBS,
-                    stdin=subprocess.DEVNULL,
+                    stdin=given,
                     stdout=output,
                     stderr=output,
                     pass_fds=[lock.fileno()],
@@ -350,7 +354,8 @@ class Member:
 
     def accept(self):
         job = Job()
-        job.start([self.program, "config", "accept", *self.given["invitation"]])
+        address, token = self.given["invitation"]
+        job.start([self.program, "config", "accept", address, "-"], token=token)
         wait_until(lambda: "Connected" in job.text() or job.is_over(), self.seconds)
         if "Connected" not in job.text():
             raise Failure(f"{job.text()}Open the TCP port of failoverd between the members.")
