@@ -14,8 +14,8 @@ static const struct span SECOND = {1000000000};
  * drift allowed between members. */
 static const struct span TICK = {100000000};
 static const int64_t RATE_DIVISOR = 50;
-/* With a longer timeout, the error of the device would outgrow the margin of a reset. */
-enum { STOP_TIMEOUT_MAX_S = 60 };
+/* A device may fire early by two thirds of its timeout, which the stop command would lack. */
+enum { STOP_TIMEOUT_MAX_S = 20 };
 
 static struct span whole_seconds(int64_t ns)
 {
@@ -92,7 +92,7 @@ struct span watchdog_margin(struct span release, struct span timeout)
 	                    span_longer(overlap_reset_margin(release), late));
 }
 
-/* The timeout is as long as possible, so that a worker that stalls for a moment costs no reset. */
+/* The timeout is long, so that a worker that stalls for a moment costs no reset. */
 struct span watchdog_fit_stop(struct timing timing, struct span wanted)
 {
 	const struct span most = wanted.ns > 0 ? wanted : span_times(SECOND, STOP_TIMEOUT_MAX_S);

@@ -673,8 +673,10 @@ enum code guard_run(const struct guard_settings *settings, int *status, struct e
 	while (code == CODE_OK && !turn(&guard, status))
 		;
 	/* No process will be left to enforce the lease ends. */
-	if (code == CODE_OK)
+	if (code == CODE_OK) {
 		release_all(&guard);
+		last_resort_leave(&guard.last_resort, guard.memory);
+	}
 	if (permit != NULL)
 		remove_filter(&guard, permit, settings->run_dir);
 	log_close(guard.log);

@@ -344,12 +344,14 @@ struct instant last_resort_update(struct last_resort *resort, const struct share
 
 void last_resort_leave(const struct last_resort *resort, const struct shared_memory *memory)
 {
-	struct ledger_entry entry;
-	for (size_t i = 0; i < LEDGER_ENTRIES; i++)
-		if (ledger_read(memory, i, &entry) && needs_reset(memory, &entry)) {
-			reboot_host(resort, &entry,
+	for (size_t i = 0; i < ROLES_MAX; i++) {
+		const uint64_t id = atomic_load(&memory->roles[i].id);
+		const bool had_lease = atomic_load(&memory->roles[i].lease_end) != INSTANT_PAST.ns;
+		const struct ledger_entry *entry =
+		    id != 0 && had_lease ? still_up(memory, id) : NULL;
+		if (needs_reset(memory, entry))
+			reboot_host(resort, entry,
 			            "its stop has not succeeded, the daemon exits, and other nodes "
 			            "will soon start it");
-			return;
-		}
+	}
 }

@@ -53,6 +53,6 @@ struct last_resort {
 /* Reboots this host if that is due; returns when to check again. */
 struct instant last_resort_update(struct last_resort *resort, const struct shared_memory *memory,
                                   struct instant now);
-/* Reboots this host now if an entry with needs_reset may be up, because no process stays behind
- * that could do so in time. */
+/* Reboots this host now if an entry with needs_reset may be up in a role that had a lease, because
+ * no process stays behind that could do so in time. */
 void last_resort_leave(const struct last_resort *resort, const struct shared_memory *memory);

@@ -99,13 +99,20 @@ bool slow_stops_learn(struct slow_stops *stops, const struct config_resource *re
 	       overlap_matters_anywhere(config_of(stops), resource);
 }
 
+/* Nobody knows when an unmeasured device of an unknown kind fires. */
+static bool is_trusted(const struct watchdog_feeder *feeder)
+{
+	return feeder->required || feeder->facts.trust != WATCHDOG_ASSUMED;
+}
+
 bool slow_stops_can_reset(const struct slow_stops *stops, uint8_t role,
                           char why[SLOW_STOPS_WHY_BYTES])
 {
 	const struct watchdog_feeder *feeder = &stops->watchdog->feeder;
 	/* A required watchdog has an objection of its own, and an untried one has no trouble. */
 	if (!set_has(stops->slow, role) || stops->may_reboot || feeder->required ||
-	    (feeder->in_use && set_has(feeder->watched, role) && feeder->trouble[0] == '\0'))
+	    (feeder->in_use && set_has(feeder->watched, role) && feeder->trouble[0] == '\0' &&
+	     (!feeder->proven || is_trusted(feeder))))
 		return true;
 	(void)snprintf(why, SLOW_STOPS_WHY_BYTES,
 	               "this host cannot reset itself if the stop of %s hangs: see `failoverd "
@@ -153,11 +160,12 @@ void slow_stops_update(struct slow_stops *stops)
 
 bool slow_stops_allow(const struct slow_stops *stops, uint8_t role)
 {
+	const struct watchdog_feeder *feeder = &stops->watchdog->feeder;
 	if (!set_has(stops->slow, role) || is_up(stops, role))
 		return true;
 	return !set_has(stops->unreported, role) &&
 	       member_release_is_promised(stops->settings.member, role) &&
-	       (stops->may_reboot || watchdog_feeder_covers(&stops->watchdog->feeder, role));
+	       (stops->may_reboot || (watchdog_feeder_covers(feeder, role) && is_trusted(feeder)));
 }
 
 void slow_stops_close(struct slow_stops *stops)

@@ -181,7 +181,7 @@ static enum code carry_out(struct watchdog_feeder *feeder, enum watchdog_action 
 	case WATCHDOG_NOTHING:
 		return CODE_OK;
 	case WATCHDOG_ARM:
-		if (!feeder->device.is_open)
+		if (!feeder->proven)
 			(void)platform_watchdog_query(feeder->device.path, &feeder->facts, NULL);
 		if (feeder->use == USE_WHEN_NEEDED && feeder->facts.longest.ns > 0)
 			feeder->policy.timeout =

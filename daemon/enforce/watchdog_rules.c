@@ -164,9 +164,9 @@ struct watchdog_order watchdog_next(struct watchdog *watchdog, struct instant no
 static struct span note_fed(struct watchdog *watchdog, struct instant now)
 {
 	struct instant limit = pet_limit(watchdog, watchdog->armed);
-	struct span left = instant_since(limit, now), step = half(left);
-	if (step.ns > watchdog->armed.ns / 2)
-		step = half(watchdog->armed);
+	const struct span left = instant_since(limit, now);
+	/* A device may fire after a third of its time. */
+	const struct span step = span_shorter(half(left), span_divided(watchdog->armed, 4));
 	watchdog->fed = now;
 	watchdog->has_warned = false;
 	watchdog->pet_at = step.ns < STEP_LEAST.ns ? INSTANT_NEVER : instant_plus(now, step);

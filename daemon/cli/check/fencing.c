@@ -87,10 +87,13 @@ static enum code probe_watchdog(const struct config *config, bool daemon_runs, s
 		return CODE_OK;
 	}
 	if (config->watchdog == USE_WHEN_NEEDED) {
-		code = platform_watchdog_query(config->watchdog_device, &facts, NULL);
-		return error_set(text, CODE_OK, "%s%s", code == CODE_OK ? facts.identity : "none",
-		                 code == CODE_OK ? ", only for roles that a stop command must end"
-		                                 : "; if a stop command is late, a reboot is used");
+		timeout = watchdog_fit_stop((struct timing){.lease = span_ms(TIMING_MAX_MS)},
+		                            config->watchdog_timeout);
+		if (check_watchdog_device(config, timeout, NULL, text) != CODE_OK)
+			(void)error_wrap(text, "not used");
+		else
+			(void)error_wrap(text, "only for roles that a stop command must end");
+		return CODE_OK;
 	}
 	code = watchdog_fit(config->setup.timing, config->watchdog_timeout, &timeout, text);
 	if (code == CODE_OK)

@@ -15,12 +15,16 @@
 
 /* --- the means to reset this host */
 
-static bool has_watchdog(const struct config *config)
+/* Returns whether the watchdog alone can be relied on for a stop that may take this long. */
+static bool has_watchdog(const struct config *config, struct span stop)
 {
 	struct watchdog_facts facts;
 
 	return config->watchdog != USE_OFF &&
-	       platform_watchdog_query(config->watchdog_device, &facts, NULL) == CODE_OK;
+	       platform_watchdog_query(config->watchdog_device, &facts, NULL) == CODE_OK &&
+	       (config->watchdog == USE_REQUIRED ||
+	        (facts.trust != WATCHDOG_ASSUMED &&
+	         facts.shortest.ns <= span_plus(config->setup.timing.lease, stop).ns));
 }
 
 void check_overlap(struct check *check, const struct config_resource *resource)
@@ -39,18 +43,18 @@ void check_overlap(struct check *check, const struct config_resource *resource)
 	                           ? error_set(&why, CODE_DENIED, "escalate = none forbids it")
 	                           : platform_check_right(check->guard, RIGHT_REBOOT, &why);
 
-	if (code == CODE_OK || has_watchdog(config))
+	if (code == CODE_OK || has_watchdog(config, stop))
 		check_ok(check, row.text,
 		         "only its stop command ends it; if that has not succeeded %s after a lost "
 		         "lease, this host is reset by %s",
 		         span_string(stop).text,
-		         has_watchdog(config) ? "its watchdog" : "a reboot");
+		         has_watchdog(config, stop) ? "its watchdog" : "a reboot");
 	else if (code == CODE_SYSTEM)
 		check_unknown(check, row.text, "%s", why.text);
 	else
 		check_missing(
 		    check, row.text,
-		    "it would run twice if its stop hung, as this host has no watchdog and "
+		    "it would run twice if its stop hung, as this host has no known watchdog and "
 		    "cannot reboot: %s. To accept that, add `accept_overlap = yes` to "
 		    "[resource %s], or `kill_suffices = yes` if killing it is enough",
 		    why.text, resource->name);
