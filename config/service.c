@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "config/command.h"
+#include "config/option.h"
 #include "config/text.h"
 #include "config/value.h"
 
@@ -30,16 +31,30 @@ static bool ends_in(const char *text, const char *end)
 	return length > rest && strcmp(text + length - rest, end) == 0;
 }
 
-/* Returns true for unit types other than services. The guard could not kill such units, or what
- * they start would outlive their stop. */
-static bool is_of_other_kind(const char *name)
+/* The types that are UNIT_OTHER cannot be resources: what they start would outlive their stop. */
+static const struct unit_suffix {
+	const char *text;
+	enum unit_type type;
+} suffixes[] = {
+    {SERVICE, UNIT_SERVICE}, {".timer", UNIT_TRIGGER},   {".socket", UNIT_TRIGGER},
+    {".path", UNIT_TRIGGER}, {".mount", UNIT_MOUNT},     {".target", UNIT_OTHER},
+    {".swap", UNIT_OTHER},   {".device", UNIT_OTHER},    {".slice", UNIT_OTHER},
+    {".scope", UNIT_OTHER},  {".automount", UNIT_OTHER},
+};
+
+/* Returns NULL if the name has none of systemd's suffixes. */
+static const struct unit_suffix *suffix_of(const char *name)
 {
-	static const char *const kinds[] = {".mount", ".socket", ".timer",     ".target", ".path",
-	                                    ".swap",  ".device", ".automount", ".slice",  ".scope"};
-	for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++)
-		if (ends_in(name, kinds[i]))
-			return true;
-	return false;
+	for (size_t i = 0; i < sizeof suffixes / sizeof *suffixes; i++)
+		if (ends_in(name, suffixes[i].text))
+			return &suffixes[i];
+	return NULL;
+}
+
+enum unit_type unit_type_of(const char *unit)
+{
+	const struct unit_suffix *suffix = suffix_of(unit);
+	return suffix == NULL ? UNIT_OTHER : suffix->type;
 }
 
 /* Returns true for an acceptable Windows service name: one that is not a path, pattern or option on
@@ -60,11 +75,17 @@ static bool is_systemd_name(const char *text)
 	       strstr(text, UNIT_IIS_POOL) != text;
 }
 
+static bool is_template(const char *name)
+{
+	return suffix_of(name) != NULL && strrchr(name, '.')[-1] == '@';
+}
+
 enum code unit_parse(const char *text, char unit[CONFIG_UNIT_BYTES], struct error *error)
 {
 	char found[CONFIG_UNIT_BYTES];
 	const size_t length = strlen(text);
 	const bool is_of_systemd = is_systemd_name(text);
+	const struct unit_suffix *suffix = suffix_of(text);
 	if (value_unquoted(text, error) != CODE_OK)
 		return CODE_INVALID;
 	if (length == 0 || (!is_of_systemd && !is_windows_name(text)) || text[0] == '-' ||
@@ -73,18 +94,18 @@ enum code unit_parse(const char *text, char unit[CONFIG_UNIT_BYTES], struct erro
 		                 "'%s' is not the name of a systemd unit or Windows service, such "
 		                 "as nginx.service",
 		                 excerpt_of(text).text);
-	if (is_of_other_kind(text))
+	if (suffix != NULL && suffix->type == UNIT_OTHER)
 		return error_set(error, CODE_INVALID,
-		                 "the systemd unit '%s' is not a .service unit; for other kinds of "
-		                 "unit, use type = script and systemctl",
+		                 "the systemd unit '%s' is not a service, timer, socket, path or "
+		                 "mount; make each unit that it stands for a resource",
 		                 excerpt_of(text).text);
 	const int written = snprintf(found, sizeof found, "%s%s", text,
-	                             is_of_systemd && !ends_in(text, SERVICE) ? SERVICE : "");
+	                             is_of_systemd && suffix == NULL ? SERVICE : "");
 	if (written >= (int)sizeof found)
 		return error_set(error, CODE_TOO_LARGE,
 		                 "'%s' has %zu characters; a unit name has at most %zu",
 		                 excerpt_of(text).text, length, sizeof found - sizeof SERVICE);
-	if (ends_in(found, "@.service"))
+	if (is_template(found))
 		return error_set(error, CODE_INVALID,
 		                 "'%s' is a systemd template unit; add the instance name after the "
 		                 "@, as in postgresql@15-main",
@@ -134,6 +155,17 @@ bool unit_of_mount(const char *directory, char unit[CONFIG_UNIT_BYTES])
 	}
 	memcpy(unit + used, suffix, sizeof suffix);
 	return used > 0;
+}
+
+bool unit_mounted_by(const struct config_resource *resource, char unit[CONFIG_UNIT_BYTES])
+{
+	const char *directory = option_find(&resource->parameters, "directory", NULL);
+	const struct command *start = &resource->start;
+	const char *program = strrchr(start->words, '/');
+	if (directory != NULL && strcmp(resource->agent, "ocf:heartbeat:Filesystem") == 0)
+		return unit_of_mount(directory, unit);
+	return start->word_count > 1 && program != NULL && strcmp(program, "/mount") == 0 &&
+	       unit_of_mount(command_word(start, start->word_count - 1U), unit);
 }
 
 static_assert(CONFIG_UNIT_BYTES + PARAMETERS_BYTES + 48 <= CONFIG_COMMAND_BYTES,
@@ -232,7 +264,18 @@ static bool units_are_the_same(const struct subject *on, struct evidence *eviden
 	return true;
 }
 
+static bool mount_is_killed(const struct subject *on, struct evidence *evidence)
+{
+	const struct config_resource *resource = &on->draft->config->resources[on->a->index];
+	evidence_add(evidence, 'x', resource->unit);
+	return resource->kill_suffices == KILL_SUFFICES &&
+	       unit_type_of(resource->unit) == UNIT_MOUNT;
+}
+
 const struct rule unit_rules[] = {
+    {RULE_ERROR, mount_is_killed, .a = IN_RESOURCE, .keys = {{SECTION_RESOURCE, "kill_suffices"}},
+     .sentence = "{a} has kill_suffices = yes, but killing processes does not unmount {x}; remove "
+                 "kill_suffices"},
     {RULE_ERROR, units_are_the_same, .a = IN_RESOURCE, .b = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "unit"}, {SECTION_RESOURCE, "type"}},
      .sentence = "{a} and {b} have the same unit {x}; keep one of them, and list it in each role "

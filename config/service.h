@@ -16,6 +16,15 @@
 /* The grace period that applies if restart_grace is not set. */
 static const struct span UNIT_GRACE = {60 * 1000000000LL};
 
+enum unit_type {
+	UNIT_SERVICE,
+	UNIT_TRIGGER, /* a timer, a socket or a path, which starts a service */
+	UNIT_MOUNT,
+	UNIT_OTHER, /* any other type of unit, or a name without a suffix */
+};
+
+/* Returns the type of a unit by the suffix of its name. */
+enum unit_type unit_type_of(const char *unit);
 /* Parses a unit name and adds a missing suffix: "nginx" becomes "nginx.service", on every system,
  * so that members agree. A name that only Windows can have, such as MSSQL$LEDGER, stays as it
  * is. */
@@ -35,6 +44,9 @@ void unit_start_command(struct command *command, const struct config_resource *r
 /* Writes the name of the mount unit for a directory, as systemd-escape --path does. Returns false
  * if the path is not absolute, or is too long. */
 bool unit_of_mount(const char *directory, char unit[CONFIG_UNIT_BYTES]);
+/* Writes the name of the mount unit for the directory that the resource mounts with
+ * ocf:heartbeat:Filesystem or mount(8). Returns false if it uses neither. */
+bool unit_mounted_by(const struct config_resource *resource, char unit[CONFIG_UNIT_BYTES]);
 void unit_add_commands(struct config_resource *resource, const struct config_member *self);
 
 extern const struct rule unit_rules[];

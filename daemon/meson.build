@@ -217,6 +217,7 @@ command_sources = files(
   'cli/rebuild.c',
   'cli/rehearse.c',
   'cli/reserve_ports.c',
+  'cli/reserve_units.c',
   'cli/restart.c',
   'cli/restart_copies.c',
   'cli/role_table.c',

@@ -25,7 +25,7 @@ extern const struct subcommand command_status, command_why, command_history, com
     command_directory, command_seed, command_rebuild, command_reload_for_signal,
     command_import_keepalived, command_import_wsfc, command_bundle, command_replay,
     command_check_driver, command_config_add_role, command_config_accept, command_role_step,
-    command_key_show;
+    command_key_show, command_reserve_units;
 
 enum { NAME_WIDTH = 14, CONFIG_BYTES_MAX = 256 * 1024 };
 
@@ -88,23 +88,13 @@ static const struct subcommand service = {
     .summary = "manage the daemon as a Windows service",
     .children = service_commands,
 };
-static const struct subcommand *const internal_commands[] = {&command_certificate,
-                                                             &command_unit,
-                                                             &command_dns,
-                                                             &command_spn,
-                                                             &command_probe,
-                                                             &command_health_port,
-                                                             &command_reserve_ports,
-                                                             &command_reload_for_signal,
-                                                             &command_witness_store,
-                                                             &command_directory,
-                                                             &command_config_receive,
-                                                             &command_config_switch,
-                                                             &command_config_discard,
-                                                             &command_config_keep,
-                                                             &command_role_step,
-                                                             &complete_command,
-                                                             NULL};
+static const struct subcommand *const internal_commands[] = {
+    &command_certificate,   &command_unit,           &command_dns,
+    &command_spn,           &command_probe,          &command_health_port,
+    &command_reserve_ports, &command_reserve_units,  &command_reload_for_signal,
+    &command_witness_store, &command_directory,      &command_config_receive,
+    &command_config_switch, &command_config_discard, &command_config_keep,
+    &command_role_step,     &complete_command,       NULL};
 static const struct subcommand internal = {
     .name = "internal",
     .summary = "commands run by failoverd itself and by shells",

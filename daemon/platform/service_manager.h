@@ -47,6 +47,16 @@ enum service_state {
 	SERVICE_STOPPING,
 };
 
+/* What the manager knows about the stop command of a service whose last run has ended. */
+enum stop_record {
+	STOP_SETTLED, /* the command has run, or there is none, or the run has not ended */
+	STOP_SKIPPED,
+	/* The command was skipped because the service's program has failed to start, and no other
+	 * command has started anything. It may fail just because it finds no program. */
+	STOP_SKIPPED_EARLY,
+	STOP_FORGOTTEN, /* nothing shows whether the command has run */
+};
+
 struct service_view {
 	enum service_state state;
 	/* Since the service was last up, the manager was asked to stop or restart it, or it was
@@ -63,6 +73,15 @@ struct service_view {
 	char name[SERVICE_ID_BYTES]; /* the service's real name, not an alias */
 	bool is_outdated; /* the manager has not read the service's files since they changed */
 
+	/* For a timer, socket or path, the unit that runs its jobs; else empty. The processes and
+	 * the need for a stop command in this view are those of that unit. */
+	char triggered[SERVICE_ID_BYTES];
+	const char *defect; /* if the unit cannot be a resource, a static text that says why */
+	/* The unit lacks its reservation (service_reserve.h), without which it must not start. */
+	bool is_unreserved;
+	bool catches_up; /* a start of the timer runs a job that this host has missed */
+	bool is_barred;  /* a condition has prevented the last start */
+
 	bool has_stop_command; /* the manager runs commands to stop the service */
 	/* By the service's definition, only a stop command ends its work; killing does not. */
 	bool needs_stop_command;
@@ -73,6 +92,7 @@ struct service_view {
 	/* If the service's last run has ended and its stop command failed, was killed or was
 	 * skipped, a static text that says which. Otherwise NULL. */
 	const char *stop_failure;
+	enum stop_record stop_record;
 	/* the service's last run has failed, and was not reset before the first check */
 	bool has_failed;
 	int64_t main_pid; /* the service's main process; 0 if there is none or it is unknown */
@@ -87,6 +107,8 @@ enum service_order {
 	 * the service cannot reload. */
 	ORDER_RELOAD,
 	ORDER_RESET, /* makes the manager forget that the service failed */
+	/* Runs the stop commands of a service that is down. CODE_OK means that they succeeded, and CODE_INVALID that they failed. */
+	ORDER_STOP_COMMANDS,
 };
 
 struct service_manager;
@@ -182,6 +204,6 @@ enum code service_outlast_daemon(struct service_manager *manager, bool is_trial,
 bool service_try_kill(const char *name, struct service_mark mark, struct error *error);
 /* Whether no process of the service runs. */
 bool service_is_empty(const char *name);
-/* Returns false if the service runs in a process that does other work too, so that only a stop
- * request can stop it. */
+/* Returns false if only a stop request can stop the service: it is a mount, or its process is
+ * protected or does other work too. */
 bool service_can_be_killed(const char *name);

@@ -47,6 +47,8 @@ resource_program_sources = files(
   'kinds/service.c',
   'kinds/service_action.c',
   'kinds/service_dependencies.c',
+  'kinds/service_doubt.c',
+  'kinds/service_sight.c',
   'probe/builtin.c',
   'probe/node.c',
   'probe/probe.c',

@@ -175,6 +175,7 @@ fi
 %license LICENSE
 %common_files
 %{_unitdir}/failoverd-order@.target
+%{_unitdir}-generators/failoverd-generator
 %{_datadir}/failoverd/*
 
 %files witness

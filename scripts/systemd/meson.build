@@ -28,6 +28,9 @@ if host_machine.system() == 'linux' and unit_directory != 'no'
     configuration: {'sbindir': get_option('prefix') / get_option('sbindir')},
     install: true, install_dir: unit_directory)
   install_data('failoverd-order@.target', install_dir: unit_directory)
+  configure_file(input: 'failoverd-generator.in', output: 'failoverd-generator',
+    configuration: {'sbindir': get_option('prefix') / get_option('sbindir')},
+    install: true, install_dir: unit_directory + '-generators', install_mode: 'rwxr-xr-x')
   if has_web
     configure_file(input: 'failoverd-web.service.in', output: 'failoverd-web.service',
       configuration: {'sbindir': get_option('prefix') / get_option('sbindir')},

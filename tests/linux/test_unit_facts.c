@@ -58,7 +58,7 @@ static const struct story {
      .main = {CLD_EXITED, 0, BEFORE}, .stop = {"/bin/stop", IS_SKIPPED}},
     {"oneshot, a process left over timed out", false, .remains = true, .timed_out = true,
      .stop = {"/bin/stop", SUCCEEDS}},
-    {"oneshot, start fails", false, .remains = true, .never_active = true,
+    {"oneshot, start fails", true, .remains = true, .never_active = true,
      .main = {CLD_EXITED, 1, BEFORE}, .stop = {"/bin/stop", IS_SKIPPED},
      .post = {"/bin/post", FAILS}},
     {"oneshot, nothing could be run", false, .remains = true, .stop = {"/bin/stop", IS_SKIPPED}},

@@ -95,7 +95,7 @@ def test_one_command_fixes_what_check_finds(node):
     assert "Agent: start type changed from Automatic to Manual" in node.failoverd("service", "fix")
     after = node.failoverd("check")
     assert after.count("only the daemon starts") == 3, after
-    assert re.findall(r"(\w+) unit: .* is never killed", after) == ["pool", "site"]
+    assert "is never killed" not in after  # the role has no other node
     assert node.iis() == {"Stopped false"}
 
 

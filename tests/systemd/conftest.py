@@ -52,6 +52,8 @@ OWN_MACHINES = (
     "test_manuals.py",
     "test_strays.py",
     "test_failed_stop.py",
+    "test_reserved_units.py",
+    "test_unit_types.py",
     "test_overlap.py",
     "test_follow.py",
     "test_debian_units.py",

@@ -265,7 +265,7 @@ def test_bad_input_changes_nothing(cluster, case):
     assert says in "\n".join(report["errors"]) and not report["changed"], report
 
 
-def test_a_dry_run_shows_interfaces_changes_and_warnings(cluster):
+def test_a_dry_run_shows_interfaces_and_changes(cluster):
     with unchanged(cluster, "restarts"):
         report = add(cluster, "restarts", f"{OTHER_NETWORK}.50", "--dry-run")
     assert report["changed"] and report["dry_run"] and report["owner"] is None
@@ -273,7 +273,7 @@ def test_a_dry_run_shows_interfaces_changes_and_warnings(cluster):
     assert {node["name"]: node["changes"][0] for node in report["nodes"]} == dict.fromkeys(
         NODES, "restarts.service: disabled"
     )
-    assert "set Restart=no" in report["screen"]
+    assert "set Restart=no" not in report["screen"]
 
 
 def test_a_node_cannot_add_a_line_by_its_answer(cluster, monkeypatch):

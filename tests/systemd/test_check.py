@@ -19,6 +19,8 @@ AS_SCRIPT = "type = script\n" + "".join(
     for key, verb in (("start", "start"), ("stop", "stop"), ("status", "is-active"))
 )
 AS_SERVICE = "type = service\nunit = other\n"
+#: With this line, the unit of a resource gets no start condition.
+UNRESERVED = "stray = report\n"
 
 
 def rows(web, resource, daemon="start"):
@@ -45,8 +47,16 @@ def other(web):
     web.systemctl("beta", "daemon-reload")
 
 
+@pytest.mark.parametrize("resource", [AS_SCRIPT, AS_SERVICE], ids=["script", "service"])
+def test_check_accepts_an_enabled_service_that_will_be_reserved(other, resource):
+    other.systemctl("beta", "enable", "other.service")
+    assert "ok       other service: only the daemon starts other.service" in rows(other, resource)
+
+
 @pytest.mark.parametrize(
-    "resource", [AS_PROCESS, AS_SCRIPT, AS_SERVICE], ids=["process", "script", "service"]
+    "resource",
+    [AS_PROCESS, AS_SCRIPT + UNRESERVED, AS_SERVICE + UNRESERVED],
+    ids=["process", "script", "service"],
 )
 def test_check_finds_a_service_that_the_host_starts_at_boot(other, resource):
     told = (
@@ -128,9 +138,9 @@ def test_check_finds_a_service_that_a_socket_starts(other):
         "systemctl disable other.socket"
     )
     try:
-        assert told not in rows(other, AS_SCRIPT)
+        assert told not in rows(other, AS_SCRIPT + UNRESERVED)
         other.systemctl("beta", "enable", "other.socket")
-        assert told in rows(other, AS_SCRIPT)
+        assert told in rows(other, AS_SCRIPT + UNRESERVED)
     finally:
         other.systemctl("beta", "disable", "other.socket")
         shell.must("rm", place)
@@ -560,9 +570,10 @@ def test_check_finds_a_unit_that_systemd_restarts_by_itself(unit):
         "warning  other unit: the host restarts other.service by itself, even after the "
         "role has moved to another node: set Restart=no with systemctl edit other.service"
     )
-    assert told not in rows(unit, AS_SERVICE)
+    assert told not in rows(unit, AS_SERVICE + UNRESERVED)
     edit_unit(unit, "Restart=on-failure")
-    assert told in rows(unit, AS_SERVICE)
+    assert told in rows(unit, AS_SERVICE + UNRESERVED)
+    assert told not in rows(unit, AS_SERVICE)
 
 
 def test_check_finds_a_unit_that_has_changed_without_a_reload(unit):

@@ -276,9 +276,10 @@ KILL_MAIN = "systemctl kill --kill-who=main -s KILL client"
 @pytest.mark.ci
 def test_a_unit_whose_stop_command_is_skipped_may_still_run(guests):
     """Fault 45: systemd calls the unit failed, but its work goes on."""
-    guests.type("alpha", KILL_MAIN)
+    guests.type("alpha", f"touch /run/stuck-client; {KILL_MAIN}")
     guests.wait_blocked("client")
-    guests.systemctl("alpha", "start", "client")  # the daemon stops it properly
+    # The daemon stops it properly.
+    guests.type("alpha", "rm /run/stuck-client; systemctl start client")
     guests.wait_well()
 
 
@@ -294,7 +295,8 @@ def test_a_skipped_stop_command_is_noticed_although_the_unit_is_reset_first(gues
     guests.signal("alpha", signal.SIGSTOP, *blind)
     guests.type(
         "alpha",
-        f"{KILL_MAIN}; until systemctl -q is-failed client; do :; done; systemctl reset-failed",
+        f"touch /run/stuck-client; {KILL_MAIN}; until systemctl -q is-failed client; do :; done;"
+        "systemctl reset-failed",
     )
     guests.signal("alpha", signal.SIGKILL, *blind)
     guests.wait_blocked("client")

@@ -7,7 +7,7 @@ import base64
 import pytest
 
 from lab import paths
-from test_check import AS_SERVICE, FILE, rows
+from test_check import AS_SERVICE, FILE, UNRESERVED, rows
 
 RELOAD = " and run systemctl daemon-reload"
 QUADLETS = "/etc/containers/systemd"
@@ -96,7 +96,7 @@ def install_quadlet(web):
 
 
 def advice(web):
-    found = [row for row in rows(web, AS_SERVICE) if "is also started by" in row]
+    found = [row for row in rows(web, AS_SERVICE + UNRESERVED) if "is also started by" in row]
     return found[0].partition("even on nodes without the role: ")[2] if found else None
 
 
@@ -118,7 +118,7 @@ def test_a_unit_that_systemctl_cannot_disable_is_not_called_disabled(web, shell,
     code, out, _ = web.command("beta", "service", "fix", "--config", FILE)
     assert code != 0 and "other.service" not in out
     code, text = plan(web)
-    assert code != 0 and expected in text and "disabled" not in text, text
+    assert code == 0 and "disabled" not in text, text
     shell(follow)
     assert advice(web) is None
 

@@ -37,6 +37,11 @@ def booted(product):
             etc = member.directory / "container/upper/etc"
             for name, text in UNITS.items():
                 (etc / f"systemd/system/{name}.service").write_text("[Service]\n" + text)
+            # An administrator has lifted the units' start conditions.
+            (etc / "tmpfiles.d").mkdir(exist_ok=True)
+            (etc / "tmpfiles.d/allow.conf").write_text(
+                "".join(f"f /run/failoverd-allow.{name}\n" for name in UNITS)
+            )
             (etc / "polkit-1/rules.d").mkdir(parents=True)
             (etc / "polkit-1/rules.d/50-failoverd.rules").write_text(RULE)
         yield made.boot()

@@ -14,13 +14,16 @@
 #include "config/print.h"
 #include "config/resource_type.h"
 #include "config/role.h"
+#include "config/service.h"
 #include "daemon/cli/check/checks.h"
 #include "daemon/cli/check/report.h"
+#include "daemon/cli/reserve_units.h"
 #include "daemon/io/handover.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/run_as.h"
 #include "daemon/platform/service_check.h"
 #include "daemon/platform/service_manager.h"
+#include "daemon/platform/service_reserve.h"
 #include "daemon/resource/kinds/service_action.h"
 #include "daemon/resource/kinds/service_dependencies.h"
 #include "daemon/resource/stop_time.h"
@@ -34,7 +37,15 @@ struct report {
 	const struct config_resource *resource;
 	const char *unit;
 	char row[ROW_BYTES];
+	bool pulls_unreserved; /* a start on a standby would still start another unit */
 };
+
+/* Returns whether the unit has this RESERVED_ flag once the daemon uses the checked file. */
+static bool is_reserved(const struct check *check, const char *unit, unsigned flag)
+{
+	return reserve_units_applies(check->run_dir) &&
+	       (reservations_of(check->config, unit) & flag) != 0;
+}
 
 /* Returns the resource's position in the role, or -1. */
 static int place_in(const struct config *config, uint8_t role, size_t resource)
@@ -91,6 +102,10 @@ static void report_dependency(void *context, const struct dependency *dependency
 	const bool is_direct = strcmp(dependency->from, report->unit) == 0;
 	char text[TEXT_BYTES], remedy[SERVICE_REMEDY_BYTES] = "";
 
+	report->pulls_unreserved |=
+	    kind != DEPENDENCY_BOUND &&
+	    !is_reserved(report->check, dependency->unit, RESERVED_START) &&
+	    (managed == NULL || !report->check->config->resources[managed->resource].everywhere);
 	if (kind == DEPENDENCY_TRIGGER || kind == DEPENDENCY_LEFT)
 		services_remedy(kind == DEPENDENCY_LEFT ? SERVICE_FAULT_LEFT
 		                                        : SERVICE_FAULT_TRIGGER,
@@ -147,7 +162,7 @@ static void find_starter(struct dependencies *dependencies, struct service *serv
 }
 
 /* Checks the service's dependencies. Also corrects service->wanted_by: units that belong to roles
- * do not count as starters, and every other dependency does. */
+ * do not count as starters, and every other dependency does, unless the service is reserved. */
 static void check_dependencies(struct check *check, const struct config_resource *resource,
                                struct service *service)
 {
@@ -169,6 +184,8 @@ static void check_dependencies(struct check *check, const struct config_resource
 	if (code == CODE_OK) {
 		dependencies_each(dependencies, report_dependency, &report);
 		find_starter(dependencies, service);
+		if (!report.pulls_unreserved && is_reserved(check, service->name, RESERVED_START))
+			service->wanted_by[0] = '\0';
 	} else if (code == CODE_TOO_LARGE) {
 		check_missing(check, report.row, "%s", error.text);
 	} else {
@@ -201,10 +218,13 @@ static void check_children(const struct service_rows *row, const struct service 
 	const struct config_resource *resource = row->resource;
 
 	if (service->leaves_children && service->is_named && resource->type == RESOURCE_SCRIPT &&
-	    !resource->everywhere && !resource->accepts_overlap)
-		check_warning(row->check, check_name(resource->name, "stop").text,
+	    !resource->everywhere && !resource->accepts_overlap &&
+	    !row->check->config->accepts_overlap &&
+	    !is_reserved(row->check, service->name, RESERVED_CHILDREN))
+		check_missing(row->check, check_name(resource->name, "stop").text,
 		              "the KillMode of %s lets its child processes outlive a stop, so they "
-		              "may run on two nodes: give the resource type = service",
+		              "may run on two nodes: give the resource type = service, or "
+		              "accept_overlap = yes",
 		              service->name);
 }
 
@@ -312,12 +332,34 @@ static void check_permission(struct check *check, const struct config_resource *
 	check_warning(check, what, "%s", remedy);
 }
 
+/* Reports drop-ins that do not fit the daemon. The daemon's own check skips the first case, which
+ * is normal for a moment after each reload. */
+static void check_reservation(struct check *check, const struct config_resource *resource)
+{
+	const struct platform_places *places = platform_places();
+	const struct check_name row = check_name(resource->name, "service");
+
+	if (check->guard != 0 && !check->is_periodic && !reserve_units_is_current(check->run_dir))
+		check_unsafe(check, row.text,
+		             "the drop-ins that keep systemd from starting the units of roles are "
+		             "outdated: systemctl daemon-reload");
+	if (resource->unit[0] != '\0' && strcmp(check->run_dir, places->run_dir) != 0 &&
+	    strcmp(check->options->config, places->config) == 0 &&
+	    (reservations_of(check->config, resource->unit) & RESERVED_START) != 0)
+		check_missing(check, row.text,
+		              "systemd starts %s only for a daemon whose run directory is %s: use "
+		              "that directory, or set stray = report",
+		              resource->unit, places->run_dir);
+}
+
 bool check_services(struct check *check, const struct config_resource *resource)
 {
 	struct service_rows row = {.check = check, .resource = resource};
 	services_of(&resource->start, check_starter, &row);
-	if (row.has_named)
+	if (row.has_named) {
 		check_permission(check, resource);
+		check_reservation(check, resource);
+	}
 	return row.found > 0;
 }
 
@@ -522,6 +564,39 @@ static void check_parameters(const struct unit *unit)
 	service_manager_close(manager);
 }
 
+static bool is_fenced(const struct config *config, const struct config_resource *resource)
+{
+	const uint64_t roles = roles_listing(config, (uint8_t)(resource - config->resources));
+
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		if ((roles >> r & 1) != 0 && config->setup.roles[r].node_count > 1 &&
+		    !config->setup.roles[r].fences && !config->setup.is_pair)
+			return false;
+	return true;
+}
+
+/* Checks what the daemon cannot stop, or cannot prove to be stopped. */
+static void check_stoppable(const struct unit *unit)
+{
+	const struct config_resource *resource = unit->resource;
+	const struct config *config = unit->check->config;
+	const char *name = unit->title.text;
+	struct service_view view;
+
+	if (look_up_unit(name, &view) && view.defect != NULL)
+		check_missing(unit->check, unit->row, "%s: %s", name, view.defect);
+	/* Only on Windows, where no watchdog covers the death of the daemon. */
+	if (!service_can_be_killed(name) && unit_type_of(name) != UNIT_MOUNT &&
+	    !resource->everywhere && !resource->accepts_overlap && !config->accepts_overlap &&
+	    !is_fenced(config, resource))
+		check_missing(
+		    unit->check, unit->row,
+		    "service %s is protected or has no process of its own, and is never killed: if "
+		    "the daemon dies, it runs on two nodes; set fence for the role, or "
+		    "accept_overlap = yes for the resource",
+		    name);
+}
+
 static void judge_unit(void *context, const struct service *service)
 {
 	const struct unit *unit = context;
@@ -539,24 +614,20 @@ static void judge_unit(void *context, const struct service *service)
 	}
 	check_shutdown(unit);
 	check_parameters(unit);
+	check_stoppable(unit);
 	if (service->skips_stop && unit->resource->kill_suffices != KILL_SUFFICES &&
 	    !unit->resource->everywhere && !unit->check->is_periodic)
-		check_warning(unit->check, check_name(unit->resource->name, "crash").text,
-		              "systemd skips the ExecStop= of %s after a crash, and the role then "
-		              "waits for an operator: repeat the stop command in ExecStopPost=, or "
-		              "see the key kill_suffices",
-		              name);
+		check_warning(
+		    unit->check, check_name(unit->resource->name, "crash").text,
+		    "systemd skips the ExecStop= of %s after a crash, so the daemon runs it; "
+		    "if it cannot succeed without the main process, the role then waits "
+		    "for an operator: see the key kill_suffices",
+		    name);
 	if (service->escapes_kill && unit->resource->kill_suffices == KILL_SUFFICES)
 		check_unsafe(unit->check, unit->row,
 		             "killing the processes of %s does not stop its container: remove "
 		             "kill_suffices, or use podman run --cgroups split",
 		             name);
-	if (!service_can_be_killed(name) && !unit->resource->everywhere)
-		check_warning(unit->check, unit->row,
-		              "service %s has no process of its own, and is never killed: if it "
-		              "stops slowly or the daemon dies, it may run on two nodes; if that "
-		              "is harmful, set fence for the role",
-		              name);
 	if (service->is_outdated) {
 		services_remedy(SERVICE_FAULT_OUTDATED, name, remedy);
 		check_warning(
@@ -564,7 +635,8 @@ static void judge_unit(void *context, const struct service *service)
 		    "the unit files of %s have changed, and the changes are not in effect: %s",
 		    name, remedy);
 	}
-	if (service->is_restarted && !unit->resource->everywhere) {
+	if (service->is_restarted && !unit->resource->everywhere &&
+	    !is_reserved(unit->check, name, RESERVED_START)) {
 		services_remedy(SERVICE_FAULT_RESTARTED, name, remedy);
 		check_warning(unit->check, unit->row,
 		              "the host restarts %s by itself, even after the role has moved to "

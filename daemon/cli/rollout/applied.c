@@ -9,6 +9,7 @@
 
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
+#include "daemon/cli/reserve_units.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/run_as.h"
 #include "daemon/state/applied.h"
@@ -91,6 +92,7 @@ static enum exit_code run_config_keep(const struct options *options)
 	const uint64_t in_use = applied_digest(options->state_dir);
 	struct error error;
 
+	reserve_units_update(options->run_dir);
 	/* Leave the applied copy unchanged if the daemon does not use the file: it may have started
 	 * from that copy. */
 	if (in_use != 0 && in_use != version_read_meaning(options->config))

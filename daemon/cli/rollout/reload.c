@@ -13,6 +13,7 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/commands.h"
+#include "daemon/cli/reserve_units.h"
 #include "daemon/cli/rollout/applied.h"
 #include "daemon/cli/rollout/judge.h"
 #include "daemon/cli/rollout/plan.h"
@@ -113,6 +114,8 @@ static enum exit_code replace(const struct options *options, struct accepted acc
 		    options,
 		    "cannot write to the daemon's run directory %s: %s, or free some space there",
 		    options->run_dir, platform_elevation_advice());
+	/* During the switch, the units of both configurations are reserved. */
+	reserve_units_update(options->run_dir);
 	if (ask(options, "reload-binary", &answer, &error) != CODE_OK)
 		return client_failed("reload", &error);
 	enum exit_code result = client_print("reload", answer);
@@ -122,6 +125,7 @@ static enum exit_code replace(const struct options *options, struct accepted acc
 		result = wait_for_another(options, before, guard);
 	else
 		accepted_remove(options->run_dir);
+	reserve_units_update(options->run_dir);
 	if (result != EXIT_DONE)
 		return result;
 	if (client_local_digest(options->run_dir, options->timeout, accepted.digest) !=

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/service.h"
 #include "daemon/main/host.h"
 #include "daemon/platform/service_manager.h"
 
@@ -33,6 +34,23 @@ static void print_escaped(const char *text)
 		(void)printf(*text == '\\' ? "\\\\" : "%c", *text);
 }
 
+/* The stop of a timer, socket or path includes the unit that it triggers. */
+static void print_triggered(const struct config_resource *resource)
+{
+	struct service_manager *manager = NULL;
+	struct service_view view;
+	struct error error;
+
+	if (unit_type_of(resource->unit) == UNIT_TRIGGER &&
+	    service_manager_open(&manager, resource->unit, &error) == CODE_OK &&
+	    service_query(manager, &view, &error) == CODE_OK) {
+		(void)printf(",\n\t\t\"%s ", resource->user);
+		print_escaped(view.triggered);
+		(void)printf("\"");
+	}
+	service_manager_close(manager);
+}
+
 static unsigned print_units(const struct config *config)
 {
 	unsigned count = 0;
@@ -49,6 +67,7 @@ static unsigned print_units(const struct config *config)
 		(void)printf("\",\n\t\t\"%s ", resource->user);
 		print_escaped(order);
 		(void)printf("\"");
+		print_triggered(resource);
 	}
 	return count;
 }

@@ -45,6 +45,7 @@ platform_sources = files(
   'run_as.c',
   'service_check.c',
   'service_group.c',
+  'service_reserve.c',
   'service_undo.c',
   'share.c',
   'sockets.c',
@@ -53,6 +54,7 @@ platform_sources = files(
   'starter_link.c',
   'subinterface.c',
   'systemd_unit.c',
+  'unit_file.c',
   'users.c',
   'watchdog.c',
   'watchdog_fire.c',
@@ -74,7 +76,7 @@ if get_option('static')
     program_resources += {name: files('names_static.c')}
   endforeach
 else
-  platform_sources += files('systemd_bus.c', 'service_manager.c')
+  platform_sources += files('systemd_bus.c', 'service_manager.c', 'unit_stop.c')
   platform_dependencies += dependency('libsystemd').partial_dependency(compile_args: true,
     includes: true)
 endif

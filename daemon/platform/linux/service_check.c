@@ -23,7 +23,11 @@
 
 enum { UNIT_NAMES_MAX = 16 };
 
+static const char *const STARTING[] = {"start", "restart", "reload-or-restart", "enable", NULL};
+static const char *const STOPPING[] = {"stop", "disable", NULL};
+
 struct unit_names {
+	const char *const *verbs;          /* `enable --now` and `disable --now` count, too */
 	const char *names[UNIT_NAMES_MAX]; /* the names as written; they point into `text` */
 	unsigned count;
 	char text[CONFIG_COMMAND_BYTES];
@@ -47,21 +51,13 @@ static bool is_one_of(const char *word, const char *const *others)
 	return false;
 }
 
-/* Returns whether a systemctl verb starts units; `enable --now` does, too. */
-static bool starts(const char *verb)
-{
-	static const char *const verbs[] = {"start", "restart", "reload-or-restart", "enable",
-	                                    NULL};
-	return is_one_of(verb, verbs);
-}
-
 static void add(struct unit_names *found, const char *name)
 {
 	if (found->count < UNIT_NAMES_MAX)
 		found->names[found->count++] = name;
 }
 
-/* Collects the units that follow a systemctl verb that starts them. */
+/* Collects the units that follow one of the verbs of systemctl. */
 static void take_systemctl(struct unit_names *found, const struct words *words, unsigned first)
 {
 	bool has_verb = false;
@@ -70,7 +66,7 @@ static void take_systemctl(struct unit_names *found, const struct words *words, 
 			continue;
 		if (has_verb)
 			add(found, words->at[i]);
-		else if (!starts(words->at[i]))
+		else if (!is_one_of(words->at[i], found->verbs))
 			return;
 		has_verb = true;
 	}
@@ -91,10 +87,11 @@ static void take(struct unit_names *found, struct words *words)
 			take_systemctl(found, words, at + 1);
 		else if (strcmp(program, COMMAND_SELF) == 0 && left > 4)
 			add(found, words->at[at + 4]);
-		else if (is_one_of(base, others) && left > 2 && starts(words->at[at + 2]))
+		else if (is_one_of(base, others) && left > 2 &&
+		         is_one_of(words->at[at + 2], found->verbs))
 			add(found, words->at[at + 1]);
 		else if (strncmp(program, INIT_SCRIPTS, sizeof INIT_SCRIPTS - 1) == 0 && left > 1 &&
-		         starts(words->at[at + 1]))
+		         is_one_of(words->at[at + 1], found->verbs))
 			add(found, base);
 	}
 	words->count = 0;
@@ -309,7 +306,7 @@ void services_of(const struct command *command,
 	const char *words[WORDS_MAX + UNIT_NAMES_MAX] = {
 	    "systemctl", "show", "--all", "--no-pager", "--property", keys, "--"};
 	unsigned count = 7;
-	struct unit_names named;
+	struct unit_names named = {.verbs = STARTING};
 	unit_names_find(&named, command);
 	for (unsigned i = 0; i < named.count; i++)
 		words[count++] = named.names[i];
@@ -324,7 +321,16 @@ void services_of(const struct command *command,
 void services_named(const struct command *command, void (*found)(void *context, const char *name),
                     void *context)
 {
-	struct unit_names named;
+	struct unit_names named = {.verbs = STARTING};
+	unit_names_find(&named, command);
+	for (unsigned i = 0; i < named.count; i++)
+		found(context, named.names[i]);
+}
+
+void units_stopped_by(const struct command *command, void (*found)(void *context, const char *name),
+                      void *context)
+{
+	struct unit_names named = {.verbs = STOPPING};
 	unit_names_find(&named, command);
 	for (unsigned i = 0; i < named.count; i++)
 		found(context, named.names[i]);

@@ -2,7 +2,8 @@
 /*
  * Finds and kills the processes of a unit by its control group, which has the unit's name and lies
  * below the groups of slices. The path is looked up each time, because a unit may change its slice,
- * and the group exists only while something runs. Works while systemd hangs.
+ * and the group exists only while something runs. The processes of a timer, socket or path are
+ * those of the unit that it triggers. Works while systemd hangs.
  */
 #include <dirent.h>
 #include <fcntl.h>
@@ -15,8 +16,10 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "config/service.h"
 #include "daemon/platform/linux/cgroup.h"
 #include "daemon/platform/linux/starter_link.h"
+#include "daemon/platform/linux/unit_file.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/service_manager.h"
 
@@ -62,10 +65,11 @@ static bool read_process(long pid, struct process *process)
  * started again since, has no stop commands to spare. */
 static bool stop_commands_are_possible(const char *unit, struct service_mark mark)
 {
-	char path[SERVICE_ID_BYTES + 64];
+	char path[SERVICE_ID_BYTES + 64], name[SERVICE_ID_BYTES];
 	struct stat link;
 	struct timespec now;
-	(void)snprintf(path, sizeof path, "/run/systemd/units/invocation:%s", unit);
+	unit_with_processes(unit, name);
+	(void)snprintf(path, sizeof path, "/run/systemd/units/invocation:%s", name);
 	if (mark.up_at.ns == 0 || lstat(path, &link) != 0)
 		return false;
 	const struct span since_up = instant_since(platform_now(), mark.up_at);
@@ -143,12 +147,10 @@ static int open_group(const char *unit)
  * that would look like a kernel file. */
 int service_group_find(const char *unit)
 {
-	char escaped[SERVICE_ID_BYTES + 1];
-	const int group = open_group(unit);
-	if (group >= 0)
-		return group;
-	(void)snprintf(escaped, sizeof escaped, "_%s", unit);
-	return open_group(escaped);
+	char escaped[SERVICE_ID_BYTES + 1] = "_";
+	unit_with_processes(unit, escaped + 1);
+	const int group = open_group(escaped + 1);
+	return group >= 0 ? group : open_group(escaped);
 }
 
 bool service_group_is_frozen(const char *unit)
@@ -234,6 +236,5 @@ bool service_is_empty(const char *name)
 
 bool service_can_be_killed(const char *name)
 {
-	(void)name;
-	return true;
+	return unit_type_of(name) != UNIT_MOUNT;
 }

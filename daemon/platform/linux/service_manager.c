@@ -19,10 +19,12 @@
 #include <unistd.h>
 
 #include "config/digest.h"
+#include "config/service.h"
 #include "daemon/platform/linux/cgroup.h"
 #include "daemon/platform/linux/procfs.h"
 #include "daemon/platform/linux/systemd_bus.h"
 #include "daemon/platform/linux/systemd_unit.h"
+#include "daemon/platform/linux/unit_file.h"
 #include "daemon/platform/platform.h"
 
 static const char SYSTEMD[] = "org.freedesktop.systemd1";
@@ -54,6 +56,8 @@ struct service_manager {
 	bool is_job_done;  /* the last job's result was "done" */
 	void (*busy)(void *context); /* reports that a job is still in progress; may be NULL */
 	void *busy_context;
+	/* the service that this unit triggers, as first seen; its name is empty before that */
+	struct service_view triggered;
 };
 
 /* --- properties */
@@ -102,6 +106,20 @@ static int take_commands(const struct sd_bus_api *api, sd_bus_message *message, 
 	return result < 0 ? result : api->message_exit_container(message);
 }
 
+static int take_first(const struct sd_bus_api *api, sd_bus_message *message, char *out, size_t size)
+{
+	const char *text = "";
+	int result = api->message_enter_container(message, 'v', "as");
+	if (result >= 0)
+		result = api->message_enter_container(message, 'a', "s");
+	for (out[0] = '\0'; result >= 0 && (result = api->message_read(message, "s", &text)) > 0;)
+		if (out[0] == '\0')
+			(void)snprintf(out, size, "%s", text);
+	if (result >= 0)
+		result = api->message_exit_container(message);
+	return result < 0 ? result : api->message_exit_container(message);
+}
+
 static int take_value(struct service_manager *manager, sd_bus_message *message,
                       const struct unit_property *property)
 {
@@ -109,6 +127,8 @@ static int take_value(struct service_manager *manager, sd_bus_message *message,
 	char *at = (char *)&manager->facts + property->offset;
 	const char *text, *path;
 	int result;
+	if (strcmp(property->type, "as") == 0)
+		return take_first(api, message, at, property->size);
 	if (property->type[0] == 'a')
 		return take_commands(api, message, property->type, (void *)at);
 	if (property->type[0] == '(')
@@ -365,14 +385,50 @@ void service_spare(struct service_manager *manager)
 static bool is_stale(const struct service_manager *manager)
 {
 	const struct unit_facts *facts = &manager->facts;
-	if (unit_state(facts) == SERVICE_UP &&
+	if (unit_state(facts) == SERVICE_UP && unit_type_of(facts->id) == UNIT_SERVICE &&
 	    unit_is_frozen(facts) != service_group_is_frozen(facts->id))
 		return true;
 	if (facts->stop.count + facts->stop_post.count == 0)
 		return unit_has_lost_commands(facts);
 	return unit_state(facts) == SERVICE_FAILED ||
-	       (unit_has_ended(facts) && facts->became_active >= facts->run_began &&
-	        !manager->is_end_known);
+	       (unit_has_ended(facts) && !manager->is_end_known &&
+	        (facts->became_active >= facts->run_began || unit_state(facts) != SERVICE_DOWN));
+}
+
+/* Reads the definition of the service that the unit triggers, over a connection of its own. */
+static enum code find_triggered(struct service_manager *manager, struct error *error)
+{
+	struct service_manager *other = NULL;
+	if (service_manager_open(&other, manager->facts.triggers, error) != CODE_OK)
+		return CODE_SYSTEM;
+	const int result = ask_properties(other);
+	if (result >= 0)
+		unit_view(&other->facts, &manager->triggered);
+	service_manager_close(other);
+	return result < 0 ? fail(manager, result, error) : CODE_OK;
+}
+
+/* Adds to the view of a trigger what follows from the unit that runs its jobs. The guard must know
+ * that unit by the same name as systemd. */
+static enum code add_triggered(struct service_manager *manager, struct service_view *view,
+                               struct error *error)
+{
+	const struct unit_facts *facts = &manager->facts;
+	unit_with_processes(facts->id, view->triggered);
+	if (facts->accepts) {
+		view->is_unreserved = unit_type_of(view->triggered) == UNIT_SERVICE;
+		return CODE_OK;
+	}
+	if (unit_type_of(facts->triggers) != UNIT_SERVICE)
+		return CODE_OK;
+	if (manager->triggered.name[0] == '\0' && find_triggered(manager, error) != CODE_OK)
+		return CODE_SYSTEM;
+	view->is_unreserved = strcmp(view->triggered, manager->triggered.name) != 0;
+	memcpy(view->triggered, manager->triggered.name, sizeof view->triggered);
+	view->needs_stop_command = manager->triggered.needs_stop_command;
+	view->has_stop_command = false;
+	view->stop_timeout = manager->triggered.stop_timeout;
+	return CODE_OK;
 }
 
 enum code service_query(struct service_manager *manager, struct service_view *view,
@@ -385,6 +441,9 @@ enum code service_query(struct service_manager *manager, struct service_view *vi
 	if (result < 0)
 		return fail(manager, result, error);
 	unit_view(&manager->facts, view);
+	if (unit_type_of(view->name) == UNIT_TRIGGER &&
+	    add_triggered(manager, view, error) != CODE_OK)
+		return CODE_SYSTEM;
 	view->has_processes = !service_is_empty(view->name);
 	if (view->state == SERVICE_UP && is_launching(manager->facts.main_pid))
 		view->state = SERVICE_LAUNCHED;
@@ -463,9 +522,13 @@ enum code service_order(struct service_manager *manager, enum service_order orde
 	static const char *const methods[] = {
 	    [ORDER_START] = "StartUnit", [ORDER_STOP] = "StopUnit", [ORDER_RELOAD] = "ReloadUnit"};
 	/* A reload must not cancel a stop job that is queued. */
-	int result = manager->api.call_method(manager->bus, SYSTEMD, MANAGER_PATH, MANAGER,
-	                                      methods[order], &refusal, &reply, "ss", manager->unit,
-	                                      order == ORDER_RELOAD ? "fail" : "replace");
+	int result =
+	    order == ORDER_STOP_COMMANDS
+		? unit_stop_request(&manager->api, manager->bus, manager->unit, manager->properties,
+	                            &refusal, &reply)
+		: manager->api.call_method(manager->bus, SYSTEMD, MANAGER_PATH, MANAGER,
+	                                   methods[order], &refusal, &reply, "ss", manager->unit,
+	                                   order == ORDER_RELOAD ? "fail" : "replace");
 	if (result >= 0)
 		result = manager->api.message_read(reply, "o", &job);
 	free(manager->job);
@@ -481,6 +544,8 @@ enum code service_order(struct service_manager *manager, enum service_order orde
 		code = wait_for_job(manager, order, error);
 	if (code == CODE_OK && order == ORDER_RELOAD && !manager->is_job_done)
 		return error_set(error, CODE_SYSTEM, "see `journalctl -u %s`", manager->unit);
+	if (code == CODE_OK && order == ORDER_STOP_COMMANDS && !manager->is_job_done)
+		return error_set(error, CODE_INVALID, "the unit's ExecStop= failed");
 	return code;
 }
 

@@ -2,7 +2,7 @@
 /*
  * Disables a unit and the sockets, timers and paths that trigger it, and enables them again, all
  * with systemctl. Triggers are also stopped, because an active trigger may start the unit at any
- * time.
+ * time. Whatever else pulls the unit in is left to its reservation (service_reserve.h).
  */
 #include "daemon/platform/service_undo.h"
 
@@ -160,22 +160,6 @@ void unit_start_remedy(const char *unit, const char *wanted_by, char out[SERVICE
 		               wanted_by);
 }
 
-/* Returns CODE_UNSUPPORTED, with a remedy in the error, if another unit pulls this unit in. */
-static enum code check_not_wanted(const char *unit, struct error *error)
-{
-	char wanted_by[SERVICE_NAME_BYTES], remedy[SERVICE_REMEDY_BYTES];
-	enum code code = read_property(unit, "WantedBy", wanted_by, sizeof wanted_by, error);
-
-	if (code == CODE_OK && wanted_by[0] == '\0' && has_generated_link(unit))
-		code = read_property(unit, "RequiredBy", wanted_by, sizeof wanted_by, error);
-	if (code != CODE_OK || wanted_by[0] == '\0')
-		return code;
-	wanted_by[strcspn(wanted_by, " ")] = '\0';
-	unit_start_remedy(unit, wanted_by, remedy);
-	return error_set(error, CODE_UNSUPPORTED, "%s is also started by %s: %s", unit, wanted_by,
-	                 remedy);
-}
-
 /* Runs `systemctl VERB UNIT`. A unit that is enabled only until the next boot needs --runtime,
  * because its links are in another directory. */
 static enum code order(const char *verb, const char *unit, const struct unit_state *state,
@@ -192,21 +176,14 @@ static enum code order(const char *verb, const char *unit, const struct unit_sta
 	           : error_set(error, CODE_SYSTEM, "`systemctl %s %s` has failed", verb, unit);
 }
 
-/* Refuses a linked unit, because `systemctl disable` also removes the link to a unit file outside
- * the search path. */
-static enum code check_not_linked(const char *unit, struct error *error)
+/* `systemctl disable` would also remove the link to a unit file outside the search path. */
+static bool is_linked(const char *unit)
 {
 	char path[SERVICE_NAME_BYTES + 32];
 	struct stat found;
 
 	(void)snprintf(path, sizeof path, "/etc/systemd/system/%s", unit);
-	if (lstat(path, &found) != 0 || !S_ISLNK(found.st_mode))
-		return CODE_OK;
-	return error_set(
-	    error, CODE_UNSUPPORTED,
-	    "%s is a link, which `systemctl disable` would remove: replace it by a copy "
-	    "of the unit file",
-	    path);
+	return lstat(path, &found) == 0 && S_ISLNK(found.st_mode);
 }
 
 struct walk {
@@ -238,13 +215,8 @@ static enum code visit(const struct walk *walk, const char *unit, bool is_trigge
 	struct unit_state state;
 	enum code code = read_state(unit, &state, error);
 
-	if (code == CODE_OK && is_enabled(&state))
-		code = check_not_linked(unit, error);
-	if (code == CODE_OK && is_enabled(&state))
+	if (code == CODE_OK && is_enabled(&state) && !is_linked(unit))
 		code = change(walk, unit, &state, error);
-	/* A plan cannot tell whether an enabled unit is still wanted once it is disabled. */
-	if (code == CODE_OK && (walk->changed != NULL || !is_enabled(&state)))
-		code = check_not_wanted(unit, error);
 	if (code == CODE_OK && is_trigger && is_active(&state))
 		code = change(walk, unit, NULL, error);
 	return code;

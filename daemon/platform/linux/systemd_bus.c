@@ -41,6 +41,12 @@ enum code sd_bus_api_load(struct sd_bus_api *api, struct error *error)
 	    {"sd_bus_message_exit_container", &api->message_exit_container},
 	    {"sd_bus_message_unref", &api->message_unref},
 	    {"sd_bus_path_encode", &api->path_encode},
+	    {"sd_bus_message_new_method_call", &api->message_new_method_call},
+	    {"sd_bus_message_append", &api->message_append},
+	    {"sd_bus_message_copy", &api->message_copy},
+	    {"sd_bus_message_open_container", &api->message_open_container},
+	    {"sd_bus_message_close_container", &api->message_close_container},
+	    {"sd_bus_call", &api->call},
 	    {"sd_bus_error_has_name", &api->error_has_name},
 	    {"sd_bus_error_free", &api->error_free},
 	};
@@ -94,7 +100,10 @@ static bool is_part_of_boot(const char *unit)
 	for (size_t i = 0; i < sizeof names / sizeof *names; i++)
 		if (strcmp(names[i], unit) == 0)
 			return true;
-	return suffix != NULL && strcmp(suffix, ".slice") == 0;
+	/* A mount needs its device and the check of its file system, which start nothing. */
+	return strstr(unit, "systemd-fsck@") == unit ||
+	       (suffix != NULL &&
+	        (strcmp(suffix, ".slice") == 0 || strcmp(suffix, ".device") == 0));
 }
 
 struct reading {

@@ -36,12 +36,26 @@ struct sd_bus_api {
 	int (*message_exit_container)(sd_bus_message *message);
 	sd_bus_message *(*message_unref)(sd_bus_message *message);
 	int (*path_encode)(const char *prefix, const char *name, char **path);
+	int (*message_new_method_call)(sd_bus *bus, sd_bus_message **message,
+	                               const char *destination, const char *path,
+	                               const char *interface, const char *member);
+	int (*message_append)(sd_bus_message *message, const char *types, ...);
+	int (*message_copy)(sd_bus_message *message, sd_bus_message *source, int all);
+	int (*message_open_container)(sd_bus_message *message, char type, const char *contents);
+	int (*message_close_container)(sd_bus_message *message);
+	int (*call)(sd_bus *bus, sd_bus_message *message, uint64_t us, sd_bus_error *error,
+	            sd_bus_message **reply);
 	int (*error_has_name)(const sd_bus_error *error, const char *name);
 	void (*error_free)(sd_bus_error *error);
 };
 
 /* Loads libsystemd. Returns CODE_UNSUPPORTED if this host does not have it. */
 enum code sd_bus_api_load(struct sd_bus_api *api, struct error *error);
+
+/* Requests a job that runs the unit's ExecStop= commands, given the unit's reply to GetAll. *reply
+ * has the job's path, as for StartUnit. Blocks, and returns a negative errno on failure. */
+int unit_stop_request(const struct sd_bus_api *api, sd_bus *bus, const char *unit,
+                      sd_bus_message *properties, sd_bus_error *refusal, sd_bus_message **reply);
 
 /* --- the dependencies of a unit, read from its properties */
 

@@ -8,6 +8,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/service.h"
+
 static const struct unit_property properties[] = {
     {"Id", "s", offsetof(struct unit_facts, id), SERVICE_ID_BYTES},
     {"LoadState", "s", offsetof(struct unit_facts, load_state), UNIT_WORD_BYTES},
@@ -31,6 +33,13 @@ static const struct unit_property properties[] = {
     {"RemainAfterExit", "b", offsetof(struct unit_facts, remains), 4},
     {"TimeoutStartUSec", "t", offsetof(struct unit_facts, start_timeout), 8},
     {"TimeoutStopUSec", "t", offsetof(struct unit_facts, stop_timeout), 8},
+    {"TimeoutUSec", "t", offsetof(struct unit_facts, timeout), 8},
+    {"Triggers", "as", offsetof(struct unit_facts, triggers), SERVICE_ID_BYTES},
+    {"Accept", "b", offsetof(struct unit_facts, accepts), 4},
+    {"Persistent", "b", offsetof(struct unit_facts, persists), 4},
+    {"LazyUnmount", "b", offsetof(struct unit_facts, unmounts_lazily), 4},
+    {"ExecStartPre", "a(" UNIT_COMMAND_TYPE ")", offsetof(struct unit_facts, start_pre), 0},
+    {"ExecStart", "a(" UNIT_COMMAND_TYPE ")", offsetof(struct unit_facts, start), 0},
     {"ExecStop", "a(" UNIT_COMMAND_TYPE ")", offsetof(struct unit_facts, stop), 0},
     {"ExecStopPost", "a(" UNIT_COMMAND_TYPE ")", offsetof(struct unit_facts, stop_post), 0},
 };
@@ -189,6 +198,8 @@ static void write_reason(const struct unit_facts *facts, char *text, size_t size
  * leaves, and its ExecStop= only makes the stop graceful. */
 static bool needs_stop_command(const struct unit_facts *facts)
 {
+	if (unit_type_of(facts->id) == UNIT_MOUNT)
+		return true;
 	if (unit_has_lost_commands(facts))
 		return strcmp(facts->sub_state, "exited") == 0;
 	if (facts->remains)
@@ -206,6 +217,7 @@ void unit_commands_add(struct unit_commands *commands, const struct unit_command
 		return;
 	commands->have_run = true;
 	commands->any_killed |= command->code != CLD_EXITED;
+	commands->any_succeeded |= command->code == CLD_EXITED && command->status == 0;
 	commands->any_failed |= command->status != 0 && !command->ignores_failure;
 }
 
@@ -222,31 +234,58 @@ static bool is_stop_repeated(const struct unit_facts *facts)
 	return found > 0 && found == facts->stop.count;
 }
 
+static bool has_failed(const struct unit_facts *facts)
+{
+	const enum service_state state = unit_state(facts);
+	return facts->has_failed || state == SERVICE_FAILED ||
+	       (state == SERVICE_RETURNING && strcmp(facts->result, "success") != 0);
+}
+
+static bool was_active(const struct unit_facts *facts)
+{
+	return facts->became_active >= facts->run_began;
+}
+
+/* Returns whether systemd has failed before the first program of the unit's start could run. */
+static bool has_run_nothing(const struct unit_facts *facts)
+{
+	return !facts->start_pre.have_run && !facts->start.any_succeeded &&
+	       facts->main_code == CLD_EXITED && *reason_of_status(facts->main_status) != '\0';
+}
+
 /* Returns whether systemd skipped ExecStop=. A daemon-reload forgets that ExecStop= has run, so
- * there must also be a cause for the skip, such as a crash. */
+ * there must also be a cause for the skip, such as a crash or a failed start. */
 static bool is_stop_skipped(const struct unit_facts *facts)
 {
 	const bool has_crashed =
 	    facts->main_ended <= facts->left_active &&
 	    facts->main_status != (facts->main_code == CLD_EXITED ? 0 : SIGTERM);
-	if (facts->stop.count == 0 || facts->stop.have_run)
-		return false;
-	/* Without a main process nothing was started, and the timestamps may be from an earlier
-	 * run. */
-	return facts->main_code != 0
-	           ? has_crashed || facts->has_failed || unit_state(facts) == SERVICE_FAILED
-	           : facts->has_failed && facts->run_began == 0;
+	if (facts->main_code != 0)
+		return has_crashed || has_failed(facts);
+	/* Without a main process, the timestamps may be from an earlier run. */
+	return (has_failed(facts) && (facts->start_pre.have_run || facts->start.have_run)) ||
+	       (facts->has_failed && facts->run_began == 0);
+}
+
+static enum stop_record stop_record_of(const struct unit_facts *facts)
+{
+	if (!unit_has_ended(facts) || facts->stop.count == 0 || facts->stop.have_run ||
+	    is_stop_repeated(facts) || has_run_nothing(facts))
+		return STOP_SETTLED;
+	if (!is_stop_skipped(facts))
+		return STOP_FORGOTTEN;
+	return was_active(facts) || facts->remains || facts->start_pre.any_succeeded ||
+	               facts->start.any_succeeded || strcmp(facts->type, "oneshot") == 0
+	           ? STOP_SKIPPED
+	           : STOP_SKIPPED_EARLY;
 }
 
 static const char *stop_failure_of(const struct unit_facts *facts)
 {
-	const bool was_active = facts->became_active >= facts->run_began;
-	/* An ExecStart= that reports its own failure is trusted to have cleaned up. */
-	const bool start_failed = facts->main_code == CLD_EXITED && facts->main_status != 0 &&
-	                          (!was_active || *reason_of_status(facts->main_status) != '\0');
-	if (!unit_has_ended(facts) || start_failed)
+	const enum stop_record record = stop_record_of(facts);
+	if (!unit_has_ended(facts) || has_run_nothing(facts))
 		return NULL;
-	if (was_active && (facts->remains || facts->stop.count == 0) &&
+	if ((facts->remains || (was_active(facts) && facts->stop.count == 0)) &&
 	    (facts->stop_post.any_failed || facts->stop_post.any_killed))
 		return "the unit's ExecStopPost= failed";
 	if (is_stop_repeated(facts))
@@ -254,7 +293,19 @@ static const char *stop_failure_of(const struct unit_facts *facts)
 	if (facts->stop.any_killed || facts->stop.any_failed)
 		return facts->stop.any_killed ? "the unit's ExecStop= was killed"
 		                              : "the unit's ExecStop= failed";
-	return is_stop_skipped(facts) ? "systemd skipped the unit's ExecStop=" : NULL;
+	return record == STOP_SKIPPED || record == STOP_SKIPPED_EARLY
+	           ? "systemd skipped the unit's ExecStop="
+	           : NULL;
+}
+
+static const char *defect_of(const struct unit_facts *facts)
+{
+	if (facts->unmounts_lazily)
+		return "a stop would leave the file system in use: remove LazyUnmount=";
+	if (unit_type_of(facts->id) == UNIT_TRIGGER && !facts->accepts &&
+	    facts->triggers[0] != '\0' && unit_type_of(facts->triggers) != UNIT_SERVICE)
+		return "the unit that it triggers is not a service: set Unit= to a service";
+	return NULL;
 }
 
 static struct span span_of(uint64_t us, struct span infinity)
@@ -269,17 +320,23 @@ void unit_view(const struct unit_facts *facts, struct service_view *view)
 	/* For Type=oneshot, an infinite start timeout is the default, and says nothing about the
 	 * work. */
 	const bool is_oneshot = strcmp(facts->type, "oneshot") == 0;
+	const bool has_one_timeout = facts->timeout != 0;
 	*view = (struct service_view){
+	    .defect = defect_of(facts),
+	    .catches_up = facts->persists,
+	    .is_barred = facts->condition_checked != 0 && !facts->condition_result,
+	    .stop_record = stop_record_of(facts),
 	    .has_stop_command = facts->stop.count + facts->stop_post.count > 0,
 	    .needs_stop_command = needs_stop_command(facts),
 	    .has_lost_commands = unit_has_lost_commands(facts),
 	    .is_reloading = strcmp(facts->active_state, "reloading") == 0,
 	    .stop_failure = stop_failure_of(facts),
-	    .has_failed = facts->has_failed || unit_state(facts) == SERVICE_FAILED,
+	    .has_failed = has_failed(facts),
 	    .main_pid = facts->main_pid,
-	    .start_timeout =
-		span_of(facts->start_timeout, is_oneshot ? (struct span){0} : SERVICE_TIMEOUT_MAX),
-	    .stop_timeout = span_of(facts->stop_timeout, SERVICE_TIMEOUT_MAX),
+	    .start_timeout = span_of(has_one_timeout ? facts->timeout : facts->start_timeout,
+	                             is_oneshot ? (struct span){0} : SERVICE_TIMEOUT_MAX),
+	    .stop_timeout = span_of(has_one_timeout ? facts->timeout : facts->stop_timeout,
+	                            SERVICE_TIMEOUT_MAX),
 	    .state = unit_state(facts),
 	    .is_ordered = facts->was_ordered,
 	    .is_outdated = facts->need_reload,

@@ -17,7 +17,7 @@ enum { UNIT_WORD_BYTES = 32, UNIT_COMMANDS_MAX = 8 };
 
 #define UNIT_COMMAND_TYPE "sasbttttuii"
 
-/* One command of ExecStop= or ExecStopPost=, and its last run. */
+/* One command of a unit, and its last run. */
 struct unit_command {
 	uint64_t digest;       /* a digest of the program and its arguments */
 	int ignores_failure;   /* the command has the prefix "-" */
@@ -25,13 +25,13 @@ struct unit_command {
 	int32_t code, status;  /* how the command ended, like main_code and main_status */
 };
 
-/* All commands of a unit's ExecStop=, or all of its ExecStopPost=. */
+/* All commands of one of a unit's settings, such as ExecStop=. */
 struct unit_commands {
 	unsigned count;
 	struct unit_command first[UNIT_COMMANDS_MAX];
 	bool have_run;   /* the commands ran in the unit's last run; a daemon-reload forgets this */
 	bool any_failed; /* a command failed, and its failure is not ignored */
-	bool any_killed;
+	bool any_killed, any_succeeded;
 };
 
 /* A unit's properties, as in org.freedesktop.systemd1(5). "" and 0 mean that a property was not
@@ -55,7 +55,11 @@ struct unit_facts {
 	char kill_mode[UNIT_WORD_BYTES];
 	int remains;                          /* the value of RemainAfterExit= */
 	uint64_t start_timeout, stop_timeout; /* in microseconds; UINT64_MAX is infinity */
-	struct unit_commands stop, stop_post; /* systemd does not signal changes of these */
+	/* systemd does not signal changes of these */
+	struct unit_commands start_pre, start, stop, stop_post;
+	uint64_t timeout; /* the one timeout of a mount or a socket, in microseconds */
+	char triggers[SERVICE_ID_BYTES];        /* the first unit that this unit triggers */
+	int accepts, persists, unmounts_lazily; /* Accept=, Persistent= and LazyUnmount= */
 
 	bool was_up;
 	bool was_ordered; /* the unit stopped being up because of a job */
@@ -65,7 +69,7 @@ struct unit_facts {
 
 struct unit_property {
 	const char *name;
-	const char *type; /* the D-Bus signature; only the number of a "(uo)" is used */
+	const char *type; /* the D-Bus signature; only the first part of "(uo)" or "as" is used */
 	size_t offset, size;
 };
 

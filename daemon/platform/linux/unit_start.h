@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * How to keep systemd from starting a unit by itself. Implemented in service_undo.c.
+ * What starts and stops a unit apart from the daemon. Implemented in service_undo.c and
+ * service_check.c.
  */
 #pragma once
 
@@ -11,3 +12,7 @@
  * are generated, or that are not enabled. `wanted_by` is empty for a socket or a timer. Blocks for
  * at most six times SERVICES_WAIT_S. */
 void unit_start_remedy(const char *unit, const char *wanted_by, char out[SERVICE_REMEDY_BYTES]);
+
+/* As services_named, for the units that the command stops. */
+void units_stopped_by(const struct command *command, void (*found)(void *context, const char *name),
+                      void *context);

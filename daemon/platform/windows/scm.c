@@ -40,6 +40,14 @@ bool scm_is_shared(const wchar_t *name)
 	return read_type(name, &type) == NO_ERROR && (type & SERVICE_WIN32_SHARE_PROCESS) != 0;
 }
 
+bool scm_is_protected(const wchar_t *name)
+{
+	DWORD level;
+	return read_setting(name, L"LaunchProtected", RRF_RT_REG_DWORD, &level, sizeof level) ==
+	           NO_ERROR &&
+	       level != 0;
+}
+
 bool scm_name_of(const char *unit, wchar_t name[SCM_NAME_UNITS])
 {
 	DWORD type;

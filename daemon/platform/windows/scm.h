@@ -27,6 +27,9 @@ bool scm_unit_of(const wchar_t *name, char unit[SERVICE_ID_BYTES]);
 /* Returns whether the service is configured to share a process with other services. Does not ask
  * the manager. */
 bool scm_is_shared(const wchar_t *name);
+/* Returns whether the service runs as a protected process, which even an administrator can neither
+ * kill nor put into a job. Does not ask the manager. */
+bool scm_is_protected(const wchar_t *name);
 
 struct scm_entry {
 	wchar_t name[SCM_NAME_UNITS];

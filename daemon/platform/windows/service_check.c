@@ -12,6 +12,7 @@
 #include "config/command.h"
 #include "config/text.h"
 #include "daemon/platform/service_check.h"
+#include "daemon/platform/service_reserve.h"
 #include "daemon/platform/service_undo.h"
 #include "daemon/platform/windows/iis.h"
 #include "daemon/platform/windows/scm.h"
@@ -95,6 +96,7 @@ static const struct {
 
 struct survey {
 	bool is_dependant;
+	bool spares_disabled; /* a service that an administrator has disabled stays as it is */
 	/* NULL if the survey is to change nothing */
 	void (*changed)(const char *service, const char *how);
 	void (*planned)(void *context, const struct service_change *change); /* may be NULL */
@@ -133,7 +135,8 @@ static enum code survey_one(SC_HANDLE manager, const wchar_t *name, void *contex
 		                      "%s: cannot read the service's settings", title);
 	if (handle != NULL)
 		CloseServiceHandle(handle);
-	const bool matters = !survey->is_dependant || !is_set[IS_DISABLED];
+	const bool matters =
+	    !is_set[IS_DISABLED] || !(survey->is_dependant || survey->spares_disabled);
 	for (size_t i = 0; matters && code == CODE_OK && i < SETTINGS; i++) {
 		if (!is_set[i])
 			continue;
@@ -373,13 +376,11 @@ void services_remedy(enum service_fault fault, const char *name, char out[SERVIC
 	(void)snprintf(out, SERVICE_REMEDY_BYTES, "%s", remedy);
 }
 
-enum code services_fix(const char *name, void (*changed)(const char *service, const char *how),
-                       struct error *error)
+static enum code fix(const char *name, struct survey survey, struct error *error)
 {
-	struct survey survey = {.changed = changed};
 	wchar_t wide[SCM_NAME_UNITS];
 	if (iis_is_unit(name))
-		return iis_set_manual(name, changed, error);
+		return iis_set_manual(name, survey.changed, error);
 	if (!scm_name_of(name, wide))
 		return system_failure(error, GetLastError(), "%s: cannot look up the service",
 		                      name);
@@ -391,6 +392,50 @@ enum code services_fix(const char *name, void (*changed)(const char *service, co
 	const enum code code = survey_all(manager, wide, &survey, error);
 	CloseServiceHandle(manager);
 	return code;
+}
+
+enum code services_fix(const char *name, void (*changed)(const char *service, const char *how),
+                       struct error *error)
+{
+	return fix(name, (struct survey){.changed = changed}, error);
+}
+
+static void print_change(const char *service, const char *how)
+{
+	(void)printf("%s: %s, so that only failoverd starts the role's services\n", service, how);
+	(void)fflush(stdout);
+}
+
+void service_reserve(const char *name)
+{
+	(void)fix(name, (struct survey){.changed = print_change, .spares_disabled = true},
+	          &(struct error){0});
+}
+
+/* Windows has no generators. */
+
+enum code reservations_write(const struct reserving *reserving, const char *directory,
+                             struct error *error)
+{
+	(void)reserving, (void)directory;
+	return error_set(error, CODE_UNSUPPORTED, "only systemd has generators");
+}
+
+bool reservations_are_current(const struct reserving *reserving)
+{
+	(void)reserving;
+	return true;
+}
+
+bool reservations_renew(void)
+{
+	return false;
+}
+
+unsigned reservations_of(const struct config *config, const char *unit)
+{
+	(void)config, (void)unit;
+	return 0;
 }
 
 static enum code plan_stop(SC_HANDLE manager, const wchar_t *name, void *context,

@@ -330,5 +330,6 @@ bool service_is_empty(const char *name)
 bool service_can_be_killed(const char *name)
 {
 	wchar_t wide[SCM_NAME_UNITS];
-	return !iis_is_unit(name) && !(scm_name_of(name, wide) && scm_is_shared(wide));
+	return !iis_is_unit(name) &&
+	       !(scm_name_of(name, wide) && (scm_is_shared(wide) || scm_is_protected(wide)));
 }

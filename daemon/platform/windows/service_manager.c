@@ -361,7 +361,8 @@ enum code service_order(struct service_manager *manager, enum service_order orde
 	if (order == ORDER_RELOAD)
 		return error_set(error, CODE_UNSUPPORTED, "%s: Windows services cannot be reloaded",
 		                 manager->unit);
-	if (order == ORDER_RESET) /* a Windows service has no failed state to reset */
+	/* A Windows service has neither a failed state nor stop commands. */
+	if (order == ORDER_RESET || order == ORDER_STOP_COMMANDS)
 		return CODE_OK;
 	if (iis_is_unit(manager->unit))
 		return iis_order(manager->manager, manager->unit, order == ORDER_START, error);

@@ -11,6 +11,7 @@
 
 #include "config/print.h"
 #include "config/resource_type.h"
+#include "config/service.h"
 #include "config/text.h"
 #include "daemon/platform/service_manager.h"
 #include "daemon/resource/tracking.h"
@@ -234,8 +235,10 @@ static bool has_killable_unit(const struct config_resource *config)
  * like an NFS server: killing would prove nothing, and only its `stop` ends it. */
 static bool can_be_killed(const struct config_resource *config, enum script_moment moment)
 {
-	return (moment == SCRIPT_BEGINS && has_killable_unit(config)) ||
-	       script_task_has_processes(config);
+	/* A timer, socket or path may start its service at any moment. */
+	const bool may_begin =
+	    moment == SCRIPT_BEGINS || unit_type_of(config->unit) == UNIT_TRIGGER;
+	return (may_begin && has_killable_unit(config)) || script_task_has_processes(config);
 }
 
 enum code script_task_record(const struct resource *resource, enum script_moment moment,

@@ -37,7 +37,8 @@ static void expect(struct resource *resource, struct span limit)
 }
 
 static_assert(MANAGED_WORD_BYTES + sizeof SERVICE_GRACE_VARIABLE "=9223372036854775807" +
-                      sizeof SERVICE_KILL_VARIABLE "=0" + sizeof SERVICE_DUE_VARIABLE "=1" <=
+                      sizeof SERVICE_KILL_VARIABLE "=0" + sizeof SERVICE_DUE_VARIABLE "=1" +
+                      sizeof SERVICE_RESERVE_VARIABLE "=1" <=
                   TASK_KIND_BYTES,
               "the variables fit");
 
@@ -58,9 +59,12 @@ static void add_variables(struct task_environment *environment, const struct scr
 	task_environment_add(environment, SERVICE_KILL_VARIABLE "=%d",
 	                     (int)kill_suffices(task->resource));
 	if (task->resource->mark.stop_limit.ns > 0)
-		task_environment_add(environment, SERVICE_DUE_VARIABLE "=1");
+		task_environment_add(environment, SERVICE_DUE_VARIABLE "=%d",
+		                     task->resource->mark.is_stopping ? DUE_SEEN : DUE_UNSEEN);
 	if (task->resource->context->config == NULL)
 		return;
+	if (!task->resource->config->everywhere && task->resource->config->stray == STRAY_STOP)
+		task_environment_add(environment, SERVICE_RESERVE_VARIABLE "=1");
 	managed_list(&managed, task->resource->context->config, task->resource->config);
 	managed_format(&managed, word);
 	task_environment_add(environment, "%s", word);

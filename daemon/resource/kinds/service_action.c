@@ -19,7 +19,9 @@
 #include "daemon/platform/platform.h"
 #include "daemon/platform/service_check.h"
 #include "daemon/platform/service_manager.h"
+#include "daemon/platform/service_reserve.h"
 #include "daemon/resource/kinds/service_dependencies.h"
+#include "daemon/resource/kinds/service_doubt.h"
 
 /* --- reports to the daemon: a word and numbers, with times in nanoseconds */
 
@@ -121,49 +123,6 @@ enum service_judgement service_judge_stop(const struct service_view *view)
 	return judgement == JUDGED_FINE && view->has_processes ? JUDGED_WAIT : judgement;
 }
 
-/* --- whether killing ends a service */
-
-struct span service_stop_limit(const struct service_view *view, enum config_kill kill_suffices)
-{
-	const bool is_needed = kill_suffices == KILL_AUTO ? view->needs_stop_command
-	                                                  : kill_suffices == KILL_DOES_NOT_SUFFICE;
-	if (!is_needed && service_can_be_killed(view->name))
-		return (struct span){0};
-	return view->stop_timeout.ns > 0 ? view->stop_timeout : SERVICE_TIMEOUT_MAX;
-}
-
-/* Returns the stop timeout of a service that only its stop command can end, or 0 if killing is
- * enough. The daemon may remember a stop command that the manager has forgotten. */
-static struct span stop_limit(const struct service_view *view)
-{
-	const char *text = getenv(SERVICE_KILL_VARIABLE);
-	const enum config_kill key =
-	    text == NULL ? KILL_AUTO : (enum config_kill)strtol(text, NULL, 10);
-	const bool is_forgotten =
-	    key == KILL_AUTO && view->has_lost_commands && getenv(SERVICE_DUE_VARIABLE) != NULL;
-	return service_stop_limit(view, is_forgotten ? KILL_DOES_NOT_SUFFICE : key);
-}
-
-static bool lacks_stop_command(const struct service_view *view)
-{
-	return view->has_lost_commands && stop_limit(view).ns > 0;
-}
-
-/* Returns whether the service's work may continue although the manager considers it down. A unit
- * reset ends that doubt only if no daemon waits for the stop command. */
-static bool may_still_run(const struct service_view *view)
-{
-	return view->stop_failure != NULL && stop_limit(view).ns > 0 &&
-	       (view->has_failed || getenv(SERVICE_DUE_VARIABLE) != NULL);
-}
-
-static const char *doubt_of(const struct service_view *view)
-{
-	if (view->has_lost_commands)
-		return "its systemd unit file is gone or masked: restore it";
-	return view->stop_failure != NULL ? view->stop_failure : "the service's last stop failed";
-}
-
 /* The watching process is replaced this often, in case it hangs. Where starting a process is slow,
  * the watcher prints a sign of life this often instead. */
 static const struct span WATCH_FOR = {30 * 1000000000LL};
@@ -174,6 +133,11 @@ static const struct span POLL_AWAY = {1000000000LL};
 
 /* The delay before a service manager that did not answer is asked again. */
 enum { ASK_AGAIN_MS = 1000 };
+
+static bool lacks_stop_command(const struct service_view *view)
+{
+	return view->has_lost_commands && doubt_stop_limit(view).ns > 0;
+}
 
 static enum service_result print_result(enum service_result result, const char *text)
 {
@@ -242,14 +206,15 @@ static void report(const struct service_view *view, struct span start, struct sp
 	    .start = at_least(view->start_timeout, start),
 	    .stop = at_least(is_stop_endless ? (struct span){0} : view->stop_timeout, stop),
 	    .is_up = view->state == SERVICE_UP && up_at.ns != INSTANT_NEVER.ns,
-	    .may_run = may_still_run(view),
+	    .may_run = doubt_is_final(view),
 	    .mark.is_stopping = view->state == SERVICE_STOPPING,
 	};
 	if (getenv("FAILOVERD_RESOURCE") == NULL)
 		return;
-	if (made.is_up && (view->has_stop_command || stop_limit(view).ns > 0))
-		made.mark = (struct service_mark){
-		    .up_at = up_at, .main_pid = view->main_pid, .stop_limit = stop_limit(view)};
+	if (made.is_up && (view->has_stop_command || doubt_stop_limit(view).ns > 0))
+		made.mark = (struct service_mark){.up_at = up_at,
+		                                  .main_pid = view->main_pid,
+		                                  .stop_limit = doubt_stop_limit(view)};
 	service_report_write(&made, line);
 	(void)print_result(SERVICE_IS_FINE, line);
 }
@@ -257,6 +222,15 @@ static void report(const struct service_view *view, struct span start, struct sp
 static void report_now(const struct service_view *view)
 {
 	report(view, (struct span){0}, (struct span){0}, platform_now());
+}
+
+/* Tells the daemon that a watch sees a manual stop, and so would also report its failure. */
+static void report_manual_stop(struct service_view view)
+{
+	if (view.state != SERVICE_DOWN && view.state != SERVICE_STOPPING)
+		return;
+	view.state = SERVICE_STOPPING;
+	report_now(&view);
 }
 
 struct progress {
@@ -311,19 +285,48 @@ static enum service_result verify_dependencies(struct service_manager *manager, 
 	return print_result(code == CODE_SYSTEM ? SERVICE_IS_UNKNOWN : SERVICE_IS_DOWN, error.text);
 }
 
-/* Starts the service, and closes `manager`, which is NULL if there is no connection yet. */
-static enum service_result start(struct service_manager *manager, const char *name,
-                                 const char *const *parameters)
+/* Returns false, with a message, if the service cannot be a resource as it is defined. */
+static bool is_usable(const char *name, const struct service_view *view)
+{
+	if (view->state == SERVICE_ABSENT)
+		(void)print_result(SERVICE_IS_DOWN, view->text);
+	else if (view->defect != NULL)
+		(void)printf("%s: %s\n", name, view->defect);
+	return view->state != SERVICE_ABSENT && view->defect == NULL && has_right_name(name, view);
+}
+
+/* Returns why the unit must not start without its drop-in, or NULL. */
+static const char *find_missing_reservation(const struct service_view *view)
+{
+	struct managed managed;
+	managed_parse(&managed, getenv(MANAGED_VARIABLE));
+	if (managed.is_everywhere)
+		return NULL;
+	if (view->is_unreserved)
+		return "cannot tell from the unit files what it triggers: see "
+		       "failoverd-resource-service(5)";
+	return view->catches_up ? "Persistent= would repeat the job of another node: remove it"
+	                        : NULL;
+}
+
+/* Makes one attempt to start the service, and closes `manager`, which is NULL if there is no
+ * connection yet. Sets *is_barred if the reservations may be the reason for a failure. */
+static enum service_result try_start(struct service_manager *manager, const char *name,
+                                     const char *const *parameters, bool *is_barred)
 {
 	struct service_view view;
 	char remedy[SERVICE_REMEDY_BYTES];
 	enum service_result result = begin(&manager, name, &view);
 	if (result != SERVICE_IS_FINE)
 		return end(manager, result);
-	if (view.state == SERVICE_ABSENT)
-		return end(manager, print_result(SERVICE_IS_DOWN, view.text));
-	if (!has_right_name(name, &view))
+	if (!is_usable(name, &view))
 		return end(manager, SERVICE_IS_DOWN);
+	const char *missing = find_missing_reservation(&view);
+	if (missing != NULL) {
+		*is_barred = true;
+		(void)printf("%s: %s\n", name, missing);
+		return end(manager, SERVICE_IS_DOWN);
+	}
 	if ((result = verify_dependencies(manager, name)) != SERVICE_IS_FINE)
 		return end(manager, result);
 	if (!service_set_parameters(manager, parameters))
@@ -345,7 +348,18 @@ static enum service_result start(struct service_manager *manager, const char *na
 		result = carry_out(manager, ORDER_START, service_judge_start, &view);
 	if (result == SERVICE_IS_FINE)
 		report_progress(&progress, platform_now());
+	*is_barred = result != SERVICE_IS_FINE && view.is_barred;
 	return end(manager, result);
+}
+
+/* A daemon without root's rights applies an edit before anything can renew the reservations. */
+static enum service_result start(struct service_manager *manager, const char *name,
+                                 const char *const *parameters)
+{
+	bool is_barred = false;
+	const enum service_result result = try_start(manager, name, parameters, &is_barred);
+	return is_barred && reservations_renew() ? try_start(NULL, name, parameters, &is_barred)
+	                                         : result;
 }
 
 enum service_result service_start(const char *name, const char *const *parameters)
@@ -383,15 +397,81 @@ static enum service_result recheck(struct service_manager *manager, struct servi
  * command if it interrupts either, and so leaves behind what only that command stops. */
 static bool must_wait(const struct service_view *view)
 {
-	return view->state == SERVICE_STARTING ? view->has_stop_command && stop_limit(view).ns > 0
-	                                       : view->is_reloading && view->has_stop_command;
+	return view->state == SERVICE_STARTING
+	           ? view->has_stop_command && doubt_stop_limit(view).ns > 0
+	           : view->is_reloading && view->has_stop_command;
+}
+
+/* Runs the stop command that the manager has skipped or forgotten. */
+static enum service_result make_up_stop(struct service_manager *manager, enum stop_record record)
+{
+	struct error error;
+	const enum code code = service_order(manager, ORDER_STOP_COMMANDS, &error);
+	if (code == CODE_OK || (code != CODE_SYSTEM && record == STOP_SKIPPED_EARLY))
+		return SERVICE_IS_FINE;
+	if (code == CODE_DENIED)
+		return print_result(
+		    SERVICE_MAY_RUN,
+		    "the unit's ExecStop= has not run, and only root can make up for that");
+	return print_result(SERVICE_MAY_RUN, error.text);
+}
+
+/* The processes of a trigger belong to another unit, which is stopped afterwards. */
+static enum service_judgement judge_own_stop(const struct service_view *view)
+{
+	return view->triggered[0] != '\0' ? verdicts_of(view)->stop : service_judge_stop(view);
+}
+
+/* Stops one unit. */
+static enum service_result stop_unit(struct service_manager *manager, struct service_view *view)
+{
+	struct progress progress = {.view = view, .began = platform_now()};
+	/* There is nothing to stop if the unit is unknown and empty. */
+	if (view->state == SERVICE_ABSENT && !view->has_processes)
+		return SERVICE_IS_FINE;
+	/* Leave a unit without its stop command active, to be stopped once its file is back. */
+	if (lacks_stop_command(view))
+		return print_result(SERVICE_MAY_RUN, doubt_reason(view));
+	report_progress(&progress, platform_now());
+	service_watch_jobs(manager, on_busy, &progress);
+	/* This is judged first, because a stop makes the manager forget a failed start. */
+	const enum stop_record owed = doubt_owes_stop(view) ? view->stop_record : STOP_SETTLED;
+	view->state = SERVICE_STOPPING; /* so that on_busy reports the service as stopping */
+	enum service_result result = carry_out(manager, ORDER_STOP, judge_own_stop, view);
+	if (result == SERVICE_IS_FINE && doubt_is_final(view))
+		result = print_result(SERVICE_MAY_RUN, doubt_reason(view));
+	else if (result == SERVICE_IS_FINE && (owed != STOP_SETTLED || doubt_may_run(view)))
+		result = make_up_stop(manager, owed != STOP_SETTLED ? owed : view->stop_record);
+	/* Reset the failed unit, or its stop command would look skipped after a daemon-reload. */
+	if (result == SERVICE_IS_FINE && view->state == SERVICE_FAILED &&
+	    doubt_stop_limit(view).ns > 0)
+		(void)service_order(manager, ORDER_RESET, NULL);
+	service_watch_jobs(manager, NULL, NULL);
+	return result;
+}
+
+/* Stops the unit that runs the jobs of a trigger. A job is interrupted, since it may last for
+ * hours. What the daemon remembers about the trigger says nothing about the last job. */
+static enum service_result stop_triggered(const char *name, bool is_cleared)
+{
+	struct service_manager *manager = NULL;
+	struct service_view view;
+	struct error error;
+	(void)uv_os_unsetenv(SERVICE_DUE_VARIABLE);
+	enum code code = service_manager_open(&manager, name, &error);
+	if (code == CODE_OK && is_cleared)
+		(void)service_order(manager, ORDER_RESET, NULL);
+	if (code == CODE_OK)
+		code = service_query(manager, &view, &error);
+	return end(manager, code == CODE_OK ? stop_unit(manager, &view)
+	                                    : print_result(SERVICE_IS_UNKNOWN, error.text));
 }
 
 /* Stops the service and closes `manager`. `result` is from the query that filled in `view`. */
 static enum service_result stop(struct service_manager *manager, struct service_view *view,
-                                enum service_result result)
+                                enum service_result result, bool is_cleared)
 {
-	struct progress progress = {.view = view, .began = platform_now()};
+	const struct progress progress = {.view = view, .began = platform_now()};
 	while (result == SERVICE_IS_FINE && must_wait(view)) {
 		/* Report progress while a reload is within the start timeout, its time limit. */
 		if (view->is_reloading &&
@@ -399,22 +479,12 @@ static enum service_result stop(struct service_manager *manager, struct service_
 			report_progress(&progress, INSTANT_NEVER);
 		result = recheck(manager, view, POLL_AWAY);
 	}
-	/* Leave a unit without its stop command active, to be stopped once its file is back. */
-	if (result == SERVICE_IS_FINE && lacks_stop_command(view))
-		return end(manager, print_result(SERVICE_MAY_RUN, doubt_of(view)));
-	/* There is nothing to stop if the query failed, or if the unit is unknown and empty. */
-	if (result != SERVICE_IS_FINE || (view->state == SERVICE_ABSENT && !view->has_processes))
+	if (result != SERVICE_IS_FINE)
 		return end(manager, result == SERVICE_IS_DOWN ? SERVICE_IS_FINE : result);
-	report_progress(&progress, platform_now());
-	view->state = SERVICE_STOPPING; /* so that on_busy reports the service as stopping */
-	service_watch_jobs(manager, on_busy, &progress);
-	result = carry_out(manager, ORDER_STOP, service_judge_stop, view);
-	if (result == SERVICE_IS_FINE && may_still_run(view))
-		result = print_result(SERVICE_MAY_RUN, doubt_of(view));
-	/* Reset the failed unit, or its stop command would look skipped after a daemon-reload. */
-	if (result == SERVICE_IS_FINE && view->state == SERVICE_FAILED && stop_limit(view).ns > 0)
-		(void)service_order(manager, ORDER_RESET, NULL);
-	return end(manager, result);
+	result = end(manager, stop_unit(manager, view));
+	return result == SERVICE_IS_FINE && view->triggered[0] != '\0'
+	           ? stop_triggered(view->triggered, is_cleared)
+	           : result;
 }
 
 enum service_result service_stop(const char *name)
@@ -422,7 +492,7 @@ enum service_result service_stop(const char *name)
 	struct service_manager *manager = NULL;
 	struct service_view view;
 	const enum service_result result = begin(&manager, name, &view);
-	return stop(manager, &view, result);
+	return stop(manager, &view, result, false);
 }
 
 static bool can_run_stop_command(const struct service_view *view)
@@ -445,10 +515,10 @@ enum service_result service_confirm(const char *name)
 	enum service_result result = begin(&manager, name, &view);
 	while (result == SERVICE_IS_FINE && !can_run_stop_command(&view)) {
 		if (instant_reached(platform_now(), until))
-			return end(manager, print_result(SERVICE_MAY_RUN, doubt_of(&view)));
+			return end(manager, print_result(SERVICE_MAY_RUN, doubt_reason(&view)));
 		result = recheck(manager, &view, POLL_AWAY);
 	}
-	return stop(manager, &view, result);
+	return stop(manager, &view, result, false);
 }
 
 enum service_result service_clear(const char *name)
@@ -461,7 +531,8 @@ enum service_result service_clear(const char *name)
 	/* the operator has done the work of the lost stop commands */
 	view.has_lost_commands = false;
 	(void)uv_os_unsetenv(SERVICE_DUE_VARIABLE);
-	return stop(manager, &view, result);
+	view.stop_record = STOP_SETTLED;
+	return stop(manager, &view, result, true);
 }
 
 enum service_result service_reload(const char *name)
@@ -488,8 +559,8 @@ enum service_result service_status(const char *name)
 	if (view.state != SERVICE_UP)
 		result =
 		    service_judge_stop(&view) == JUDGED_FINE ? SERVICE_IS_DOWN : SERVICE_IS_NOT;
-	if (result == SERVICE_IS_DOWN && may_still_run(&view))
-		return end(manager, print_result(SERVICE_MAY_RUN, doubt_of(&view)));
+	if (result == SERVICE_IS_DOWN && doubt_may_run(&view))
+		return end(manager, print_result(SERVICE_MAY_RUN, doubt_reason(&view)));
 	return end(manager, print_result(result, view.text));
 }
 
@@ -500,11 +571,9 @@ enum service_result service_find(const char *name)
 	if (service_manager_open(&manager, name, NULL) == CODE_OK)
 		service_spare(manager);
 	enum service_result result = begin(&manager, name, &view);
-	if (result == SERVICE_IS_FINE && view.state == SERVICE_ABSENT)
-		result = print_result(SERVICE_IS_DOWN, view.text);
-	else if (result == SERVICE_IS_FINE)
-		result = has_right_name(name, &view) ? verify_dependencies(manager, name)
-		                                     : SERVICE_IS_DOWN;
+	if (result == SERVICE_IS_FINE)
+		result =
+		    is_usable(name, &view) ? verify_dependencies(manager, name) : SERVICE_IS_DOWN;
 	return end(manager, result);
 }
 
@@ -629,15 +698,19 @@ enum service_result service_watch(const char *name, struct span grace)
 	/* Make a host shutdown leave the service running until the daemon stops it. This is done
 	 * here because it would delay the start. A failure is reported by `check`. */
 	(void)service_outlast_daemon(manager, false, &error);
+	if (getenv(SERVICE_RESERVE_VARIABLE) != NULL)
+		service_reserve(name);
 	for (bool was_up = false, was_doubtful = false, was_warned = false;;) {
 		report_warning(&view, &was_warned);
 		view.is_ordered |= absence.is_inherited;
 		const enum service_judgement judgement = service_judge_up(&view);
 		const struct instant now = platform_now();
 		if ((view.state == SERVICE_UP && !was_up) ||
-		    (may_still_run(&view) && !was_doubtful))
+		    (doubt_is_final(&view) && !was_doubtful))
 			report_now(&view);
-		was_doubtful = may_still_run(&view);
+		else if (was_up && view.state != SERVICE_UP && view.is_ordered)
+			report_manual_stop(view);
+		was_doubtful = doubt_is_final(&view);
 		was_up = view.state == SERVICE_UP;
 		if (judgement == JUDGED_FINE)
 			note_return(&absence, name, now);
@@ -656,145 +729,4 @@ enum service_result service_watch(const char *name, struct span grace)
 			return watch_alone(
 			    name, end(manager, print_result(SERVICE_IS_UNKNOWN, error.text)));
 	}
-}
-
-/* Monitoring on a standby. The connection is renewed every few seconds: Windows does not announce a
- * service that is installed later, and no manager announces the exit of processes that it left
- * behind. */
-
-enum {
-	PRESENT_FOR_MS = SERVICE_SIGHT_EVERY_MS,
-	ABSENT_FOR_MS = 2 * 1000,
-	/* The first delay before reconnecting to the service manager, as after its upgrade. */
-	RECONNECT_FIRST_MS = 100,
-	RECONNECT_LAST_MS = 5000,
-	/* The pause after each line, to stay below the rate at which the daemon reads lines. */
-	REST_MS = 25,
-};
-
-static const char *const words[] = {
-    [SIGHT_UNKNOWN] = "unknown",   [SIGHT_DOWN] = "down",         [SIGHT_DOUBTFUL] = "doubtful",
-    [SIGHT_STOPPING] = "stopping", [SIGHT_STARTING] = "starting", [SIGHT_UP] = "up",
-};
-
-enum service_sight service_sight_read(const char *line)
-{
-	for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
-		const size_t length = strlen(words[i]);
-		if (strncmp(line, words[i], length) == 0 && line[length] == ':')
-			return (enum service_sight)i;
-	}
-	return SIGHT_UNKNOWN;
-}
-
-static enum service_sight sight_of(const struct service_view *view)
-{
-	static const enum service_sight sights[] = {
-	    [SERVICE_ABSENT] = SIGHT_DOWN,
-	    [SERVICE_DOWN] = SIGHT_DOWN,
-	    [SERVICE_FAILED] = SIGHT_DOWN,
-	    [SERVICE_RETURNING] = SIGHT_UP,
-	    [SERVICE_STARTING] = SIGHT_STARTING,
-	    [SERVICE_LAUNCHED] = SIGHT_UP,
-	    [SERVICE_UP] = SIGHT_UP,
-	    [SERVICE_FROZEN] = SIGHT_STARTING,
-	    [SERVICE_STOPPING] = SIGHT_STOPPING,
-	};
-	const enum service_sight sight = sights[view->state];
-	if (sight != SIGHT_DOWN)
-		return sight;
-	/* A down service with processes is starting: the manager announces the start later. */
-	if (view->state == SERVICE_DOWN && view->has_processes)
-		return SIGHT_STARTING;
-	return view->has_processes ? SIGHT_UP : may_still_run(view) ? SIGHT_DOUBTFUL : SIGHT_DOWN;
-}
-
-/* Prints one state line. Returns false if the reader is gone. */
-static bool print_sight(enum service_sight sight, const char *text)
-{
-	const bool is_read = printf("%s: %s\n", words[sight], text) > 0 && fflush(stdout) == 0;
-	uv_sleep(REST_MS);
-	return is_read;
-}
-
-enum watcher { WATCHER_STANDBY, WATCHER_OWNER, WATCHER_FOLLOWER };
-
-static bool print_view(enum watcher watcher, enum service_sight sight,
-                       const struct service_view *view)
-{
-	char text[SERVICE_ID_BYTES + SERVICE_TEXT_BYTES + 48];
-	if (watcher != WATCHER_FOLLOWER || sight == SIGHT_UP || view->state == SERVICE_ABSENT)
-		return print_sight(sight, sight == SIGHT_DOUBTFUL ? doubt_of(view) : view->text);
-	const bool is_paused = view->state == SERVICE_FROZEN;
-	(void)snprintf(text, sizeof text, "the service %s does not run on this host%s%s",
-	               view->name, is_paused ? ": " : "", is_paused ? view->text : "");
-	return print_sight(sight, text);
-}
-
-/* Prints the service's state changes for the duration of one connection to the manager. */
-static enum code watch_connection(struct service_manager *manager, const char *name,
-                                  enum watcher watcher, struct error *error)
-{
-	const struct instant began = platform_now();
-	enum service_sight said = SIGHT_UNKNOWN;
-	struct service_view view;
-	while (service_query(manager, &view, error) == CODE_OK) {
-		/* Refuse an alias: the real unit may be another resource whose role is here. */
-		if (watcher != WATCHER_FOLLOWER && strcmp(name, view.name) != 0)
-			return error_set(error, CODE_INVALID, "%s is an alias of %s", name,
-			                 view.name);
-		const bool runs = view.state == SERVICE_UP || view.state == SERVICE_LAUNCHED;
-		const enum service_sight sight = watcher != WATCHER_FOLLOWER ? sight_of(&view)
-		                                 : runs                      ? SIGHT_UP
-		                                                             : SIGHT_DOWN;
-		const struct instant until = instant_plus(
-		    began, span_ms(view.state == SERVICE_ABSENT ? ABSENT_FOR_MS : PRESENT_FOR_MS));
-		const struct instant now = platform_now();
-		if (sight != said && !print_view(watcher, sight, &view))
-			return error_set(error, CODE_SYSTEM, "cannot report: stdout is closed");
-		if (instant_reached(now, until))
-			return CODE_OK;
-		if (sight == said)
-			service_wait(manager, instant_since(until, now));
-		said = sight;
-	}
-	return error->code;
-}
-
-static enum service_result print_sights(const char *name, enum watcher watcher)
-{
-	unsigned pause_ms = RECONNECT_FIRST_MS;
-	for (;;) {
-		struct service_manager *manager = NULL;
-		struct error error;
-		enum code code = service_manager_open(&manager, name, &error);
-		if (code == CODE_OK && watcher != WATCHER_OWNER)
-			service_spare(manager);
-		if (code == CODE_OK)
-			code = watch_connection(manager, name, watcher, &error);
-		service_manager_close(manager);
-		if (code == CODE_OK) {
-			pause_ms = RECONNECT_FIRST_MS;
-			continue;
-		}
-		if (!print_sight(SIGHT_UNKNOWN, error.text))
-			return SERVICE_IS_UNKNOWN;
-		uv_sleep(pause_ms);
-		pause_ms = 2 * pause_ms < RECONNECT_LAST_MS ? 2 * pause_ms : RECONNECT_LAST_MS;
-	}
-}
-
-enum service_result service_standby(const char *name)
-{
-	return print_sights(name, WATCHER_STANDBY);
-}
-
-enum service_result service_observe(const char *name)
-{
-	return print_sights(name, WATCHER_OWNER);
-}
-
-enum service_result service_follow(const char *name)
-{
-	return print_sights(name, WATCHER_FOLLOWER);
 }

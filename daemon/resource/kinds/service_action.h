@@ -41,6 +41,10 @@ bool service_report_read(const char *line, struct service_report *report);
 /* This environment variable is set while the daemon waits for a stop command that the unit needed
  * when it was up. */
 #define SERVICE_DUE_VARIABLE "FAILOVERD_STOP_DUE"
+/* Its values say whether any action has seen a stop begin since then. */
+enum { DUE_UNSEEN = 1, DUE_SEEN };
+/* This environment variable is set if nothing but the daemon is to start the service. */
+#define SERVICE_RESERVE_VARIABLE "FAILOVERD_RESERVE"
 
 /* Returns the stop timeout of a service that only its stop command can end, or 0 if killing its
  * processes is enough. */
@@ -94,7 +98,7 @@ enum service_result service_start(const char *name, const char *const *parameter
  * After any other input, or at the end of the input, the service is not started. */
 enum service_result service_await(const char *name, const char *const *parameters);
 /* Stops the service, and returns when none of its processes is left, including those that its
- * manager leaves alone. */
+ * manager leaves alone. Runs a stop command that the manager has skipped. */
 enum service_result service_stop(const char *name);
 /* Tells the service to reload its configuration, and returns when that has succeeded or failed. */
 enum service_result service_reload(const char *name);

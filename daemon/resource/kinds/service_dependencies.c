@@ -10,8 +10,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "config/command.h"
-#include "config/option.h"
 #include "config/role.h"
 #include "config/service.h"
 #include "config/text.h"
@@ -72,24 +70,10 @@ static void add(void *context, const char *unit)
 		listing->managed->units[listing->managed->count++] = made;
 }
 
-/* Returns the directory that the resource mounts with ocf:heartbeat:Filesystem or mount(8), or NULL
- * if it uses neither. */
-static const char *mount_point(const struct config_resource *resource)
-{
-	const char *directory = option_find(&resource->parameters, "directory", NULL);
-	const char *program = strrchr(resource->start.words, '/');
-	if (directory != NULL && strcmp(resource->agent, "ocf:heartbeat:Filesystem") == 0)
-		return directory;
-	if (resource->start.word_count < 2 || program == NULL || strcmp(program, "/mount") != 0)
-		return NULL;
-	return command_word(&resource->start, resource->start.word_count - 1U);
-}
-
 static void add_indirect(struct listing *listing, const struct config_resource *resource)
 {
-	const char *directory = mount_point(resource);
 	char unit[CONFIG_UNIT_BYTES];
-	if (directory != NULL && unit_of_mount(directory, unit))
+	if (unit_mounted_by(resource, unit))
 		add(listing, unit);
 	else if (resource->type == RESOURCE_SCRIPT)
 		services_named(&resource->start, add, listing);
@@ -248,6 +232,11 @@ static void find_stopping(struct dependencies *all)
 	for (uint16_t i = 0; i < all->unit_count; i++)
 		all->units[i].stops =
 		    i == 0 || (all->units[i].managed != NULL && !is_foreign(&all->units[i]));
+	/* The stop of a timer, socket or path includes the service that it triggers. */
+	for (const struct link *link = all->links; link < all->links + all->link_count; link++)
+		if ((link->effects & LINK_TRIGGERS) != 0 && all->units[link->from].stops &&
+		    (link->from == 0 || all->units[link->from].managed != NULL))
+			all->units[link->to].stops = !is_foreign(&all->units[link->to]);
 	for (bool has_grown = true; has_grown;) {
 		has_grown = false;
 		for (const struct link *link = all->links; link < all->links + all->link_count;

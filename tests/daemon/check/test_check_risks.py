@@ -34,13 +34,13 @@ def check_with_unit(host, *properties):
 
 
 @pytest.mark.parametrize("mode, is_risky", [("process", True), ("mixed", False)])
-def test_a_script_is_warned_of_a_unit_that_leaves_its_children(host, mode, is_risky):
+def test_a_script_is_refused_an_unreserved_unit_that_leaves_its_children(host, mode, is_risky):
     systemctl = host.path / "systemctl"
     with_resource(
         host, "type = script", f"start = {systemctl} start app", f"stop = {systemctl} stop app"
     )
     out = check_with_unit(host, f"KillMode={mode}")
-    assert ("warning  app stop: the KillMode of app.service" in out) == is_risky, out
+    assert ("MISSING  app stop: the KillMode of app.service" in out) == is_risky, out
 
 
 @pytest.mark.parametrize(

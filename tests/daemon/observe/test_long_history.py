@@ -95,6 +95,7 @@ USES = [
     Use("internal health-port listen 59999", (2,)),
     Use("internal reload now", (2,)),
     Use("internal reserve-ports", (REFUSED,)),
+    Use("internal reserve-units /nonexistent", (DONE, REFUSED)),
     Use("internal spn HTTP/a.example none", (REFUSED,)),
     Use("internal dns status a.example 127.0.0.9 --server 127.0.0.1:1", (REFUSED,)),
 ]
