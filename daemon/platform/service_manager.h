@@ -107,7 +107,8 @@ enum service_order {
 	 * the service cannot reload. */
 	ORDER_RELOAD,
 	ORDER_RESET, /* makes the manager forget that the service failed */
-	/* Runs the stop commands of a service that is down. CODE_OK means that they succeeded, and CODE_INVALID that they failed. */
+	/* Runs the stop commands of a service that is down. CODE_OK means that they succeeded, and
+	 * CODE_INVALID that they failed. */
 	ORDER_STOP_COMMANDS,
 };
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Reserves the services of roles for the daemon, so that the host does not start them on a standby.
- * systemd gets drop-ins from a generator, which also runs at boot. On Windows the daemon changes
- * the settings of each service. All functions block.
+ * A service manager that runs generators gets drop-ins from one, at boot too. Elsewhere the daemon
+ * changes the settings of each service. All functions block.
  */
 #pragma once
 
