@@ -88,7 +88,7 @@ static enum code check_access(const char *path, const char *place, struct error 
 
 	if (platform_check_config_path(path, error) != CODE_OK)
 		return error->code;
-	switch (platform_writers(place, &advice)) {
+	switch (platform_writers(place, &advice, error)) {
 	case WRITERS_TRUSTED:
 		break;
 	case WRITERS_GROUP:
@@ -102,6 +102,10 @@ static enum code check_access(const char *path, const char *place, struct error 
 		                 "%s: every user can change this configuration, and so run "
 		                 "programs here as root: %s %s",
 		                 path, advice, path);
+	case WRITERS_UNKNOWN:
+		if (error->code == CODE_DENIED)
+			explain_denied(path, "chown root", "chmod 644", error);
+		return error->code;
 	}
 	return CODE_OK;
 }

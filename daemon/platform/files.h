@@ -94,10 +94,11 @@ enum writers {
 	WRITERS_TRUSTED, /* only administrators can write */
 	WRITERS_GROUP,   /* a group can write too */
 	WRITERS_ALL,     /* every user can write */
+	WRITERS_UNKNOWN, /* the permissions cannot be read; *error says why */
 };
 /* Returns who can write to a file, and in `advice` the command that restricts it. A file that does
  * not exist is WRITERS_TRUSTED. */
-enum writers platform_writers(const char *path, const char **advice);
+enum writers platform_writers(const char *path, const char **advice, struct error *error);
 
 /* Secrets in files. Callable from any thread. */
 

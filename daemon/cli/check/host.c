@@ -450,10 +450,14 @@ void check_own_files(struct check *check)
 	const struct platform_places *places = platform_places();
 	const char *const files[][2] = {{check->options->config, places->config},
 	                                {check->options->key, places->key}};
+	struct error error;
 
+	/* On Windows, the key was read while this process still trusted its own user. */
+	if (!check->stands_in &&
+	    platform_check_secret(check->options->key, &error) == CODE_DENIED &&
+	    platform_may_use(NULL, check->options->key, USE_READ, NULL) == CODE_OK)
+		check_missing(check, "files", "the daemon would not start: %s", error.text);
 	for (size_t i = 0; i < sizeof files / sizeof *files; i++) {
-		struct error error;
-
 		if (!check->stands_in || !sandbox_is_here() ||
 		    strcmp(files[i][0], files[i][1]) != 0 ||
 		    platform_may_use(NULL, files[i][0], USE_READ, &error) != CODE_DENIED)

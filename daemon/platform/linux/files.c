@@ -359,9 +359,10 @@ int platform_file_claim(const char *from, const char *to)
 	           : uv_translate_sys_error(errno);
 }
 
-enum writers platform_writers(const char *path, const char **advice)
+enum writers platform_writers(const char *path, const char **advice, struct error *error)
 {
 	struct stat facts;
+	(void)error; /* a file without a readable mode cannot be opened either */
 	*advice = "chmod o-w";
 	if (stat(path, &facts) != 0)
 		return WRITERS_TRUSTED;

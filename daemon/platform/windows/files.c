@@ -218,7 +218,7 @@ static bool is_everybody(PSID who)
 	return false;
 }
 
-enum writers platform_writers(const char *path, const char **advice)
+enum writers platform_writers(const char *path, const char **advice, struct error *error)
 {
 	static const DWORD writing = FILE_WRITE_DATA | FILE_APPEND_DATA | DELETE | WRITE_DAC |
 	                             WRITE_OWNER | GENERIC_WRITE | GENERIC_ALL;
@@ -227,10 +227,14 @@ enum writers platform_writers(const char *path, const char **advice)
 	PACL list = NULL;
 	enum writers writers = WRITERS_TRUSTED;
 	*advice = "icacls /inheritance:r /grant:r *S-1-5-18:F *S-1-5-32-544:F *S-1-5-32-545:R";
-	if (!text_to_wide(path, wide, TEXT_PATH_UNITS) ||
-	    GetNamedSecurityInfoW(wide, SE_FILE_OBJECT, DACL_SECURITY_INFORMATION, NULL, NULL,
-	                          &list, NULL, &facts) != ERROR_SUCCESS)
-		return WRITERS_TRUSTED;
+	if (!text_to_wide(path, wide, TEXT_PATH_UNITS))
+		return WRITERS_TRUSTED; /* no file has such a name */
+	const DWORD failed = GetNamedSecurityInfoW(wide, SE_FILE_OBJECT, DACL_SECURITY_INFORMATION,
+	                                           NULL, NULL, &list, NULL, &facts);
+	if (failed != ERROR_SUCCESS) {
+		(void)system_failure(error, failed, "%s: cannot read its permissions", path);
+		return error->code == CODE_NOT_FOUND ? WRITERS_TRUSTED : WRITERS_UNKNOWN;
+	}
 	for (DWORD i = 0; list != NULL && i < list->AceCount; i++) {
 		void *entry = NULL;
 		PSID who = GetAce(list, i, &entry) ? account_allowed(entry, writing) : NULL;
@@ -253,12 +257,21 @@ enum writers platform_writers(const char *path, const char **advice)
 static const DWORD HARMFUL = FILE_READ_DATA | FILE_WRITE_DATA | FILE_APPEND_DATA | DELETE |
                              WRITE_DAC | WRITE_OWNER | GENERIC_READ | GENERIC_WRITE | GENERIC_ALL;
 
-static enum code refuse(const char *path, PSID who, const char *what, struct error *error)
+/* /inheritance:r removes only inherited entries, and /setowner needs a command of its own. */
+static enum code refuse(const char *path, PSID who, bool is_owner, struct error *error)
 {
+	const struct account_name name = account_name_of(who);
+	if (is_owner)
+		return error_set(
+		    error, CODE_DENIED,
+		    "%s: %s owns the file and can replace the secret: run icacls \"%s\" "
+		    "/setowner *S-1-5-32-544",
+		    path, name.text, path);
 	return error_set(error, CODE_DENIED,
-	                 "%s: %s %s the secret: run icacls \"%s\" /inheritance:r /grant:r "
-	                 "*S-1-5-18:F *S-1-5-32-544:F",
-	                 path, account_name_of(who).text, what, path);
+	                 "%s: %s can read or replace the secret: run icacls \"%s\" /inheritance:r "
+	                 "/grant:r *S-1-5-18:F *S-1-5-32-544:F /remove:g \"%s%s\"",
+	                 path, name.text, path, strncmp(name.text, "S-1-", 4) == 0 ? "*" : "",
+	                 name.text + (name.text[0] == '\\'));
 }
 
 static enum code judge_list(const char *path, enum secret_kind kind, PACL list, struct error *error)
@@ -272,7 +285,7 @@ static enum code judge_list(const char *path, enum secret_kind kind, PACL list, 
 		void *entry = NULL;
 		PSID who = GetAce(list, i, &entry) ? account_allowed(entry, HARMFUL) : NULL;
 		if (who != NULL && !account_may_know(who, kind))
-			return refuse(path, who, "can read or replace", error);
+			return refuse(path, who, false, error);
 	}
 	return CODE_OK;
 }
@@ -292,9 +305,8 @@ static enum code judge(const char *path, enum secret_kind kind, HANDLE file, str
 	                                     &owner, NULL, &list, NULL, &facts);
 	if (failed != ERROR_SUCCESS)
 		return system_failure(error, failed, "%s: cannot read its permissions", path);
-	const enum code code = account_is_trusted(owner)
-	                           ? judge_list(path, kind, list, error)
-	                           : refuse(path, owner, "owns the file and can replace", error);
+	const enum code code = account_is_trusted(owner) ? judge_list(path, kind, list, error)
+	                                                 : refuse(path, owner, true, error);
 	LocalFree(facts);
 	return code;
 }

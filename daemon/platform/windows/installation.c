@@ -281,9 +281,12 @@ static enum code make_place(struct error *error)
 	enum code code = file_make_directory(directory, PLACE_MODE, error);
 	if (code == CODE_OK)
 		code = account_check_owner(directory, error);
-	if (code == CODE_OK && platform_writers(directory, &advice) == WRITERS_ALL)
-		code = tighten(directory, error);
-	return code;
+	if (code != CODE_OK)
+		return code;
+	const enum writers writers = platform_writers(directory, &advice, error);
+	if (writers == WRITERS_UNKNOWN)
+		return error->code;
+	return writers == WRITERS_ALL ? tighten(directory, error) : CODE_OK;
 }
 
 /* Checks the file's directory and owner. Who else may read or write the file is checked whenever it

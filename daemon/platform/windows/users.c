@@ -144,11 +144,18 @@ static bool is_daemon(PSID sid)
 	return is_same;
 }
 
+/* Whom a process stands in for is a property of the whole process, like its user. */
+static volatile LONG *stands_in(void)
+{
+	static volatile LONG flag;
+	return &flag;
+}
+
 bool account_is_trusted(void *sid)
 {
 	return is_well_known(sid, WinLocalSystemSid) ||
 	       is_well_known(sid, WinBuiltinAdministratorsSid) || is_daemon(sid) ||
-	       is_own(sid, TokenUser) || is_own(sid, TokenOwner);
+	       (*stands_in() == 0 && (is_own(sid, TokenUser) || is_own(sid, TokenOwner)));
 }
 
 /* NetworkService may read passwords, because the store reads its password file under that account,
@@ -159,11 +166,13 @@ bool account_may_know(void *sid, enum secret_kind kind)
 	       (kind == SECRET_PASSWORD && is_well_known(sid, WinNetworkServiceSid));
 }
 
-/* Only ACCESS_ALLOWED entries are considered; the other types deny access or only audit it. */
+/* An entry with a condition counts as if the condition held. The other types deny access or only
+ * audit it. */
 void *account_allowed(const void *entry, uint32_t rights)
 {
 	const ACCESS_ALLOWED_ACE *allows = entry;
-	const bool counts = allows->Header.AceType == ACCESS_ALLOWED_ACE_TYPE &&
+	const bool counts = (allows->Header.AceType == ACCESS_ALLOWED_ACE_TYPE ||
+	                     allows->Header.AceType == ACCESS_ALLOWED_CALLBACK_ACE_TYPE) &&
 	                    (allows->Header.AceFlags & INHERIT_ONLY_ACE) == 0 &&
 	                    (allows->Mask & rights) != 0;
 	return counts ? (void *)(uintptr_t)&allows->SidStart : NULL;
@@ -258,6 +267,34 @@ static enum code find_owner(const char *path, struct user *user, struct error *e
 	(void)keep_sid(owner, user);
 	LocalFree(facts);
 	return CODE_OK;
+}
+
+/* An account that owns Windows itself is no stranger to the service. Wine has one account for
+ * everything. */
+static bool owns_system(void)
+{
+	char path[TEXT_PATH_UNITS];
+	wchar_t wide[TEXT_PATH_UNITS];
+	struct user owner;
+	return GetSystemDirectoryW(wide, TEXT_PATH_UNITS) > 0 &&
+	       text_from_wide(wide, path, sizeof path) &&
+	       find_owner(path, &owner, NULL) == CODE_OK && account_is_self(account_sid(&owner));
+}
+
+void account_stand_in_for_service(int64_t daemon)
+{
+	char ours[ACCOUNT_CHARACTERS], theirs[ACCOUNT_CHARACTERS];
+	struct user system;
+	DWORD size = sizeof system.identity;
+	bool is_other = false;
+	if (daemon > 0)
+		is_other = account_of_process(GetCurrentProcessId(), ours, sizeof ours) &&
+		           account_of_process((uint32_t)daemon, theirs, sizeof theirs) &&
+		           strcmp(ours, theirs) != 0;
+	else if (CreateWellKnownSid(WinLocalSystemSid, NULL, system.identity, &size))
+		is_other = account_is_of_service(account_sid(&system));
+	if (is_other && !owns_system())
+		(void)InterlockedExchange(stands_in(), 1);
 }
 
 /* An object without an owner is accepted, since that occurs only under Wine. */

@@ -35,6 +35,10 @@ extern const char ACCOUNT_DAEMON[];
  * process. All of these can read and change the daemon's files anyway. */
 bool account_is_trusted(void *sid);
 
+/* If the running daemon `daemon`, or else the installed service, has another user than this
+ * process, makes this process distrust its own user from now on, as the daemon does. */
+void account_stand_in_for_service(int64_t daemon);
+
 /* Returns whether this SID may have access to a secret file of the given kind. */
 bool account_may_know(void *sid, enum secret_kind kind);
 
