@@ -17,6 +17,7 @@
 #include "daemon/main/options.h"
 #include "daemon/observe/match/digest.h"
 #include "daemon/platform/files.h"
+#include "daemon/platform/platform.h"
 #include "daemon/tools/import/keepalived/import.h"
 #include "daemon/tools/import/wsfc/cluster.h"
 #include "daemon/tools/import/wsfc/import.h"
@@ -212,6 +213,9 @@ static enum exit_code run_import_keepalived(const struct options *options)
 	if (work == NULL)
 		return command_fail(options, "out of memory");
 	make_digest_key(&work->import.sheet);
+	/* If the name service fails, the scripts must not end up as root's. */
+	work->import.has_script_user =
+	    platform_user(KEEPALIVED_SCRIPT_USER, &(struct user){0}, NULL) != CODE_NOT_FOUND;
 	const enum code code = import_files(work, options, &error);
 	if (code == CODE_OK)
 		sheet_write(&work->import.sheet, &(struct sink){.write = print});

@@ -87,7 +87,8 @@ static bool ask_for_pgrep(const char *script, struct action *action)
 	return true;
 }
 
-static bool ask_script(const char *name, struct block *definition, struct action *action)
+static bool ask_script(const struct keepalived *import, const char *name, struct block *definition,
+                       struct action *action)
 {
 	struct block *line = block_last(definition, "script");
 	(void)name;
@@ -96,8 +97,9 @@ static bool ask_script(const char *name, struct block *definition, struct action
 	if (!ask_for_killall(block_use(line, 1), action) &&
 	    !ask_for_pgrep(block_word(line, 1), action))
 		(void)snprintf(action->script, sizeof action->script, "%s", script_use(line));
-	(void)snprintf(action->user, sizeof action->user, "%s",
-	               script_user(definition->outer, block_last(definition, "user"), 1, NULL));
+	(void)snprintf(
+	    action->user, sizeof action->user, "%s",
+	    script_user(import, definition->outer, block_last(definition, "user"), 1, NULL));
 	const double interval = block_use_number(definition, "interval", 0.1, INTERVAL_MAX_S, 1);
 	const double timeout =
 	    block_use_number(definition, "timeout", 0.1, INTERVAL_MAX_S, interval);
@@ -115,27 +117,33 @@ static bool is_interface(const char *name)
 	       value_interface(name, valid, NULL) == CODE_OK;
 }
 
-static bool ask_interface(const char *name, struct block *definition, struct action *action)
+static bool ask_interface(const struct keepalived *import, const char *name,
+                          struct block *definition, struct action *action)
 {
 	(void)definition;
+	(void)import;
 	(void)snprintf(action->script, sizeof action->script,
 	               "ip link show dev %.15s | grep -q LOWER_UP", name);
 	return is_interface(name);
 }
 
-static bool ask_process(const char *name, struct block *definition, struct action *action)
+static bool ask_process(const struct keepalived *import, const char *name, struct block *definition,
+                        struct action *action)
 {
 	struct block *line = block_last(definition, "process");
 	(void)name;
+	(void)import;
 	return block_last(definition, "full_command") == NULL &&
 	       ask_for_name(block_word(line, 1), action) && *block_use(line, 1) != '\0';
 }
 
 /* Builds a probe for a tracked file, which fails if the file holds any number but 0. */
-static bool ask_file(const char *name, struct block *definition, struct action *action)
+static bool ask_file(const struct keepalived *import, const char *name, struct block *definition,
+                     struct action *action)
 {
 	struct block *line = block_last(definition, "file");
 	(void)name;
+	(void)import;
 	if (!is_plain(block_word(line, 1)) || strlen(block_word(line, 1)) >= CONFIG_PATH_BYTES)
 		return false;
 	(void)snprintf(action->script, sizeof action->script, "! grep -qs [1-9] %s",
@@ -148,7 +156,8 @@ static const struct kind {
 	const char *keyword;
 	const char *definitions[2]; /* the keywords that define such a check */
 	int weight;                 /* the default weight */
-	bool (*ask)(const char *name, struct block *definition, struct action *action);
+	bool (*ask)(const struct keepalived *import, const char *name, struct block *definition,
+	            struct action *action);
 } kinds[] = {
     {"track_script", {"vrrp_script"}, 0, ask_script},
     {"track_interface", {NULL}, 0, ask_interface},
@@ -282,7 +291,7 @@ static void find_check(const struct finding *at, const struct kind *kind, struct
 	for (unsigned i = 0; i < 2 && definition == NULL && kind->definitions[i] != NULL; i++)
 		definition = block_named(at->block->outer, kind->definitions[i], name);
 	begin_action(&action, name, kind->weight);
-	if (!kind->ask(name, definition, &action))
+	if (!kind->ask(at->import, name, definition, &action))
 		return;
 	(void)block_use(line, 0);
 	find_weight(line, definition, &action);
@@ -308,7 +317,7 @@ static void find_primary(const struct finding *at)
 	    block_use_flag(at->block, "dont_track_primary"))
 		return;
 	begin_action(&action, name, 0);
-	if (ask_interface(name, NULL, &action) && !track(at, name))
+	if (ask_interface(at->import, name, NULL, &action) && !track(at, name))
 		add_check(at, &action, line, NULL);
 }
 
@@ -337,7 +346,7 @@ static void find_route_interface(const struct finding *at, struct block *line)
 	if (*name == '\0' || strcmp(name, "lo") == 0 || is_virtual(at->block->outer, name))
 		return;
 	begin_action(&action, name, 0);
-	if (ask_interface(name, NULL, &action) && !track(at, name))
+	if (ask_interface(at->import, name, NULL, &action) && !track(at, name))
 		add_check(at, &action, line, NULL);
 }
 

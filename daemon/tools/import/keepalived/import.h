@@ -52,6 +52,9 @@ struct keepalived_route {
 	unsigned hosts;                  /* a bit for each host on which the resource adds it */
 };
 
+/* keepalived runs a script without a user as this user if it exists, and otherwise as root. */
+#define KEEPALIVED_SCRIPT_USER "keepalived_script"
+
 struct keepalived {
 	struct sheet sheet;
 	unsigned source_count;
@@ -71,6 +74,8 @@ struct keepalived {
 	/* the user of all notify scripts; "" if the users differ, NULL if there are no scripts */
 	const char *notify_user;
 	bool has_checks;
+	/* The hosts have the user KEEPALIVED_SCRIPT_USER. The caller sets this. */
+	bool has_script_user;
 };
 
 /* Parses the sources into *import, which must be zeroed. Returns CODE_INVALID if a source cannot be

@@ -447,8 +447,11 @@ static void write_general(struct keepalived *import)
 		             "Review the imported scripts. Processes that a script leaves running "
 		             "are killed, so it must start services with systemctl. A script that "
 		             "stops keepalived to give up the addresses must fail instead, as a "
-		             "probe without a weight. A script without a user runs as root, even "
-		             "if there is a user keepalived_script.");
+		             "probe without a weight. A script without a user runs as %s",
+		             import->has_script_user
+		                 ? KEEPALIVED_SCRIPT_USER ", as under keepalived."
+		                 : "root, because this host has no user " KEEPALIVED_SCRIPT_USER
+		                   ". If the nodes have one, import on a node.");
 }
 
 enum code keepalived_report(struct keepalived *import, struct error *error)

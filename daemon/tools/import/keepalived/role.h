@@ -97,9 +97,9 @@ void script_write(struct keepalived *import, const struct keepalived_role *role,
                   const struct part *part, const char *key, const char *kind, const char *script);
 /* Marks and returns the script of a line, and notes on the line if the script needs a shell. */
 const char *script_use(struct block *line);
-/* Marks and returns the user that the word at `index` names, or else the user from global_defs.
- * `group` may be NULL. */
-const char *script_user(const struct block *root, struct block *line, unsigned index,
-                        const char **group);
+/* Marks and returns the user that the word at `index` names, or else the user from global_defs, or
+ * else keepalived's default. `group` may be NULL. */
+const char *script_user(const struct keepalived *import, const struct block *root,
+                        struct block *line, unsigned index, const char **group);
 /* Writes the key notify_state, if the role needs it. */
 void notify_write(struct keepalived *import, const struct keepalived_role *role);

@@ -140,8 +140,8 @@ static bool is_account(const char *word)
 	return *word != '\0' && value_account(word, name, NULL) == CODE_OK && sheet_can_hold(word);
 }
 
-const char *script_user(const struct block *root, struct block *line, unsigned index,
-                        const char **group)
+const char *script_user(const struct keepalived *import, const struct block *root,
+                        struct block *line, unsigned index, const char **group)
 {
 	if (!is_account(block_word(line, index))) {
 		line = keepalived_global(root, "script_user");
@@ -154,7 +154,9 @@ const char *script_user(const struct block *root, struct block *line, unsigned i
 		*group = its;
 	else if (*its != '\0')
 		block_note(line, GROUP);
-	return is_named ? block_use(line, index) : "root";
+	if (is_named)
+		return block_use(line, index);
+	return import->has_script_user ? KEEPALIVED_SCRIPT_USER : "root";
 }
 
 /* --- notify scripts */
@@ -182,7 +184,7 @@ static void compare_users(struct keepalived *import, const struct block *block)
 		const char *group;
 		if (line == NULL)
 			continue;
-		const char *user = script_user(block->outer, line, 2, &group);
+		const char *user = script_user(import, block->outer, line, 2, &group);
 		const bool is_common =
 		    import->notify_user == NULL || strcmp(import->notify_user, user) == 0;
 		import->notify_user = is_common && *group == '\0' ? user : "";
@@ -236,7 +238,7 @@ static void flush(struct adapter *to)
 static void put_user(struct adapter *to, unsigned host, struct block *line)
 {
 	char now[sizeof *to->users] = "";
-	const char *group, *user = script_user(line->outer->outer, line, 2, &group);
+	const char *group, *user = script_user(to->import, line->outer->outer, line, 2, &group);
 	if (block_has(line, 2, user) && strcmp(user, "root") != 0)
 		block_note(line, USER);
 	if (*to->import->notify_user == '\0' && (strcmp(user, "root") != 0 || *group != '\0'))
