@@ -2,7 +2,11 @@
 """`config add-role` with real units: they are enabled and run on both nodes, as after the
 installation of their package. Each test that adds a role has a unit and an address of its own."""
 
+import base64
 import contextlib
+import ctypes
+import ctypes.util
+import hashlib
 import json
 import os
 import re
@@ -276,12 +280,29 @@ def test_a_dry_run_shows_interfaces_and_changes(cluster):
     assert "set Restart=no" not in report["screen"]
 
 
+def signed(answer, question, key_file):
+    """The output of a step with this answer, from a node that has the key."""
+    digest = bytes(32)
+    for text in (json.loads(question)["nonce"], answer):
+        data = b"failoverd role-step\0" + text.encode()
+        digest = hashlib.blake2b(data, key=digest, digest_size=32).digest()
+    sodium = ctypes.CDLL(ctypes.util.find_library("sodium"))
+    public, secret, signature = (ctypes.create_string_buffer(size) for size in (32, 64, 64))
+    sodium.crypto_sign_seed_keypair(public, secret, base64.b64decode(key_file))
+    sodium.crypto_sign_detached(signature, None, digest, ctypes.c_ulonglong(len(digest)), secret)
+    return f"role-step: {answer}\nrole-step signature: {signature.raw.hex()}\n"
+
+
 def test_a_node_cannot_add_a_line_by_its_answer(cluster, monkeypatch):
     honest = cluster.containers["beta"].run
+    key_file = honest("cat", "/etc/failoverd/node.key")[1]
 
     def lie(*words, **more):
         code, out, err = honest(*words, **more)
-        return code, out.replace('"eth0"', '"eth0\\nprobe = /bin/evil"'), err
+        if found := re.search(r"role-step: (.*)", out):
+            answer = found[1].replace('"eth0"', '"eth0\\nprobe = /bin/evil"')
+            out = signed(answer, more["text"], key_file)
+        return code, out, err
 
     monkeypatch.setattr(cluster.containers["beta"], "run", lie)
     with unchanged(cluster):

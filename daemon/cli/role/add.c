@@ -127,7 +127,14 @@ static bool has_run(const struct addition *addition, const char *member)
 	return false;
 }
 
-static char *write_question(struct addition *addition, const char *member)
+static const struct config_member *member_named(const struct addition *addition, const char *name)
+{
+	const struct config *config = &addition->host->config;
+
+	return &config->members[setup_member_of(&config->setup, name_id(name))];
+}
+
+static cJSON *write_question(struct addition *addition, const char *member)
 {
 	const struct new_role *role = &addition->role;
 	const struct role_node *node = node_named(addition, member);
@@ -145,9 +152,31 @@ static char *write_question(struct addition *addition, const char *member)
 	 * host. */
 	if (has_run(addition, NULL))
 		json_bool(question, "ran", has_run(addition, member));
-	char *text = cJSON_PrintUnformatted(question);
-	cJSON_Delete(question);
-	return text;
+	role_step_address(question, member_named(addition, member));
+	return question;
+}
+
+/* Returns the answer in a step's output, which is changed, or NULL with the reason in *why. */
+static cJSON *read_answer(const cJSON *question, const struct config_member *member, char *output,
+                          const char **why)
+{
+	char *line = strstr(output, ANSWER_STEP);
+
+	if (line == NULL)
+		return NULL;
+	line += strlen(ANSWER_STEP);
+	const size_t length = strcspn(line, "\r\n");
+	const char *signature = strstr(line + length, ANSWER_SIGNATURE);
+
+	line[length] = '\0';
+	if (signature != NULL &&
+	    role_step_is_signed(question, line, signature + strlen(ANSWER_SIGNATURE), member))
+		return client_parse(line);
+	*why = signature != NULL
+	           ? "the answer is not signed with that member's key: check where the login leads"
+	           : "the answer is not signed: check where the login leads, and upgrade failoverd "
+	             "there";
+	return NULL;
 }
 
 /* Runs a step on a member and returns the answer, which the caller deletes. On error, prints a
@@ -159,7 +188,8 @@ static cJSON *ask(struct addition *addition, const char *member, const char *ste
 	const char *const words[] = {"failoverd", "internal",   "role-step", step,
 	                             "--timeout", timeout.text, NULL};
 	const struct span more = span_ms(strcmp(step, "survey") == 0 ? 0 : SERVICE_MS);
-	char *question = write_question(addition, member);
+	cJSON *asked = write_question(addition, member);
+	char *question = cJSON_PrintUnformatted(asked);
 	struct buffer output = {0}, problems = {0};
 	const struct transport_pipes pipes = {.input = question,
 	                                      .length = question != NULL ? strlen(question) : 0,
@@ -167,15 +197,15 @@ static cJSON *ask(struct addition *addition, const char *member, const char *ste
 	                                      .problems = &problems};
 	const int code = reach_run(&addition->reach, member, words, &pipes,
 	                           span_plus(addition->options->timeout, more));
-	char *line = code == 0 && output.text != NULL ? strstr(output.text, ANSWER_STEP) : NULL;
+	const char *why =
+	    problems.text != NULL ? problems.text : "failoverd did not answer on that member";
+	cJSON *answer = code == 0 && output.text != NULL
+	                    ? read_answer(asked, member_named(addition, member), output.text, &why)
+	                    : NULL;
 
-	if (line != NULL)
-		line[strcspn(line, "\r\n")] = '\0';
-	cJSON *answer = line != NULL ? client_parse(line + strlen(ANSWER_STEP)) : NULL;
 	if (answer == NULL)
-		(void)fail(addition, "%s: %s: %s", member, failure,
-		           problems.text != NULL ? problems.text
-		                                 : "failoverd did not answer on that member");
+		(void)fail(addition, "%s: %s: %s", member, failure, why);
+	cJSON_Delete(asked);
 	buffer_clear(&output);
 	buffer_clear(&problems);
 	cJSON_free(question);

@@ -7,11 +7,14 @@
 
 #include <ctype.h>
 #include <inttypes.h>
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
+#include "config/value.h"
+#include "daemon/base/json.h"
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/role/sections.h"
@@ -218,6 +221,79 @@ static enum code keep(struct step *step)
 	return CODE_OK;
 }
 
+/* --- who answers */
+
+void role_step_address(cJSON *question, const struct config_member *member)
+{
+	cJSON *keys = cJSON_AddArrayToObject(question, "keys");
+	uint8_t nonce[16];
+	char text[KEY_TEXT_BYTES];
+
+	for (uint8_t i = 0; i < member->key_count; i++) {
+		key_format(&member->keys[i], text);
+		(void)cJSON_AddItemToArray(keys, cJSON_CreateString(text));
+	}
+	randombytes_buf(nonce, sizeof nonce);
+	json_text(question, "nonce", sodium_bin2hex(text, sizeof text, nonce, sizeof nonce), true);
+}
+
+/* Returns the bytes that are signed. They are a hash with its own purpose, so that no question can
+ * obtain the signature of a statement of the protocol. */
+static struct symmetric_key digest_answer(const cJSON *question, const char *answer)
+{
+	static const char purpose[] = "failoverd role-step";
+	const char *nonce = json_string(question, "nonce", "");
+	const struct symmetric_key key =
+	    auth_hash((const uint8_t[AUTH_KEY_BYTES]){0}, purpose, nonce, strlen(nonce));
+
+	return auth_hash(key.bytes, purpose, answer, strlen(answer));
+}
+
+bool role_step_is_signed(const cJSON *question, const char *answer, const char *signature,
+                         const struct config_member *member)
+{
+	const struct symmetric_key digest = digest_answer(question, answer);
+	uint8_t bytes[AUTH_SIGNATURE_BYTES];
+	size_t length = 0;
+
+	if (sodium_hex2bin(bytes, sizeof bytes, signature, strcspn(signature, "\r\n"), NULL,
+	                   &length, NULL) != 0 ||
+	    length != sizeof bytes)
+		return false;
+	for (uint8_t i = 0; i < member->key_count; i++)
+		if (auth_verify(digest.bytes, sizeof digest.bytes, &member->keys[i], bytes))
+			return true;
+	return false;
+}
+
+static void print_signed(const cJSON *question, const char *answer, const struct host *host)
+{
+	const struct symmetric_key digest = digest_answer(question, answer);
+	uint8_t bytes[AUTH_SIGNATURE_BYTES];
+	char text[2 * sizeof bytes + 1];
+
+	auth_sign(digest.bytes, sizeof digest.bytes, host->secret, bytes);
+	(void)printf(ANSWER_STEP "%s\n" ANSWER_SIGNATURE "%s\n", answer,
+	             sodium_bin2hex(text, sizeof text, bytes, sizeof bytes));
+}
+
+/* Prints a message and returns false if the question is meant for another member. The questions of
+ * 0.10.0 name no keys. */
+static bool is_addressed(const cJSON *question, const struct host *host)
+{
+	char key[KEY_TEXT_BYTES], name[UV_MAXHOSTNAMESIZE] = "";
+
+	key_format(&host->public, key);
+	if (json_get(question, "keys") == NULL || json_lists(json_get(question, "keys"), key))
+		return true;
+	(void)uv_os_gethostname(name, &(size_t){sizeof name});
+	(void)fprintf(stderr,
+	              "the login has reached the wrong host: %s does not have that member's key; "
+	              "correct the login command, or the name that it uses\n",
+	              name);
+	return false;
+}
+
 /* --- the command */
 
 static const struct action {
@@ -277,12 +353,16 @@ static enum exit_code run_role_step(const struct options *options)
 	if (question == NULL)
 		return command_fail(options, "the request from `config add-role` did not arrive on "
 		                             "standard input, or is not JSON");
-	cJSON *answer = run_action(options, action, question);
+	struct host *host = NULL;
+	cJSON *answer = host_open_key(&host, options) == EXIT_DONE && is_addressed(question, host)
+	                    ? run_action(options, action, question)
+	                    : NULL;
 	char *text = answer != NULL ? cJSON_PrintUnformatted(answer) : NULL;
 	const enum exit_code result = text != NULL ? EXIT_DONE : EXIT_REFUSED;
 
 	if (text != NULL)
-		(void)printf(ANSWER_STEP "%s\n", text);
+		print_signed(question, text, host);
+	host_close(host);
 	cJSON_free(text);
 	cJSON_Delete(answer);
 	cJSON_Delete(question);

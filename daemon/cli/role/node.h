@@ -10,16 +10,30 @@
  *   undo     restores what `fix` has saved; "ran", if present, says whether to start the service
  *   keep     forgets what `fix` has saved
  *
+ * A login may reach the wrong host. So the object has the member's public "keys", and a host with
+ * another key takes no step. It also has a "nonce", which the member signs with its answer.
+ *
  * The saved settings are in one file for each service, so a command with other operands finds what
  * an interrupted one has saved. Every step can be repeated, even after a kill.
  */
 #pragma once
 
+#include <cjson/cJSON.h>
 #include <stdbool.h>
 
-/* A successful step prints this prefix and a JSON object on one line. Output of the remote login
- * may precede the line. */
-#define ANSWER_STEP "role-step: "
+#include "config/config.h"
+
+/* A successful step prints this prefix and a JSON object on one line, and its signature on the
+ * next. Output of the remote login may precede them. */
+#define ANSWER_STEP      "role-step: "
+#define ANSWER_SIGNATURE "role-step signature: "
+
+/* Adds "keys" and "nonce" to a question for the member. */
+void role_step_address(cJSON *question, const struct config_member *member);
+/* Returns whether the member has signed `answer` for this question. `signature` is the text after
+ * ANSWER_SIGNATURE. */
+bool role_step_is_signed(const cJSON *question, const char *answer, const char *signature,
+                         const struct config_member *member);
 
 /* Whether this host has saved settings of the service beside the configuration file `config`, which
  * means that a command has not finished. Blocks while it asks the service manager. */

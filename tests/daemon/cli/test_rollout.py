@@ -284,3 +284,18 @@ def test_a_file_from_elsewhere_reaches_this_host_only_with_all_others(hosts):
     assert texts(hosts.members) == {text}
     config(hosts, "rollback")
     assert texts(hosts.members) == {hosts.configuration}
+
+
+def test_add_role_notices_a_login_that_reaches_another_member(hosts):
+    (hosts.beta.path / "login").write_text((hosts.w1.path / "login").read_text())
+    said = config(hosts, "add-role", "ledger", "192.0.2.7", expected=REFUSED)
+    assert "beta: cannot be queried: the login has reached the wrong host" in said, said
+
+
+@pytest.mark.parametrize("change", ["/signature/d", 's/"runs":false/"runs":true/'])
+def test_add_role_believes_only_what_the_member_has_signed(hosts, change):
+    login = hosts.w1.path / "login"
+    login.write_text(f"{login.read_text().strip()} | sed {shlex.quote(change)}\n")
+    said = config(hosts, "add-role", "ledger", "192.0.2.7", expected=REFUSED)
+    assert "w1: cannot be queried: the answer is not signed" in said, said
+    assert "beta: cannot be queried" not in said, said
