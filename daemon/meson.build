@@ -166,6 +166,7 @@ command_sources = files(
   'cli/am_i.c',
   'cli/base/client.c',
   'cli/base/document.c',
+  'cli/base/exposed.c',
   'cli/base/gather.c',
   'cli/base/moment.c',
   'cli/base/outcome.c',

@@ -73,6 +73,11 @@ jobs:
           init-shell: none
           generate-run-shell: false
           post-cleanup: none
+      # The daemon runs no test program as root that the runner's user could change.
+      - name: Give the checkout to root
+        run: |
+          chown -R root:root .
+          chown root:root .. ../..
       - run: scripts/test --yes "$SET" "$PART"
         env:
           PART: ${{ matrix.part }}

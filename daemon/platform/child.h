@@ -85,6 +85,20 @@ struct child_limits {
 	uint32_t tasks;  /* processes, and threads where the system counts them */
 };
 
+/* What keeps a child and other programs apart; see failoverd-security(7). */
+struct child_bounds {
+	/* Of the programs that run as the common account, only those with the same owner can
+	 * inspect each other. NULL means the child's `name`. */
+	const char *owner;
+	/* The command that undoes the child's work, or NULL. If that command would be refused
+	 * (platform_check_exposure), the child is refused too. */
+	const struct command *stop;
+	bool may_signal; /* as the common account, it may signal more than its own descendants */
+	/* The child serves a resource that was started without these bounds. It gets none either,
+	 * or it could not watch and stop that resource. */
+	bool is_exempt;
+};
+
 struct child_options {
 	/* The command to run. COMMAND_SELF runs this program, whatever its file holds now. */
 	const struct command *command;
@@ -108,6 +122,7 @@ struct child_options {
 	/* The child keeps the daemon's rights; only for COMMAND_SELF without a `user`. No later
 	 * worker adopts such a child, so the system kills it when this process exits. */
 	bool keeps_rights;
+	struct child_bounds bounds;
 };
 
 enum { CHILD_VARIABLES_MAX = 128, CHILD_SECRET_BYTES = 4096 + 2 /* line, newline and zero */ };

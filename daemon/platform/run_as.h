@@ -38,6 +38,23 @@ enum use { USE_EXECUTE = 1, USE_WRITE = 2, USE_READ = 4 };
 enum code platform_may_use(const struct user *user, const char *path, enum use use,
                            struct error *error);
 
+/* How a command would be run. */
+struct command_place {
+	const struct user *user; /* NULL means the daemon's user */
+	int64_t daemon;          /* the process that starts the command; 0 means this process */
+	const char *directory;   /* the working directory; may be empty */
+	const char *search;      /* the value of PATH; NULL means CHILD_PATH */
+};
+
+/* Returns CODE_DENIED, with a remedy, if the command runs as the administrator or as the daemon's
+ * user, and other users can change its program or script. platform_child_start refuses such a
+ * command. A program that is missing is no finding. */
+enum code platform_check_exposure(const struct command_place *place, const struct command *command,
+                                  struct error *error);
+
+/* Whether programs that run as the common account are kept from reading each other's secrets. */
+extern const bool PLATFORM_KEEPS_APART;
+
 /* Returns whether the system can run the file at `path`, which begins with `header`, without a line
  * that names an interpreter. */
 bool platform_is_program(const char *path, const char header[PROGRAM_HEADER_BYTES]);

@@ -76,6 +76,7 @@ static const struct keyvalue_field fields[] = {
     {"files", KEYVALUE_BYTES, offsetof(struct run_record, secret_files.words),
      CONFIG_COMMAND_BYTES},
     {"nodes", KEYVALUE_TEXT, offsetof(struct run_record, peers.nodes), DRIVER_NODES_BYTES},
+    {"bounded", KEYVALUE_NUMBER, offsetof(struct run_record, is_bounded), 8},
 };
 
 static const struct keyvalue_format format = {.header = "failoverd-leftover 1",

@@ -79,6 +79,7 @@ struct run_record {
 	/* the paths of a script's secret files, never their contents */
 	struct command secret_files;
 	struct driver_peers peers; /* the nodes of a replicated resource */
+	uint64_t is_bounded; /* the resource was started within child_bounds; 0.10.0 has none */
 };
 
 /* Encodes the run record as text, and returns its length. A length of RECORD_BYTES or more means

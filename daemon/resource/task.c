@@ -84,6 +84,23 @@ static void fill_environment(struct task_environment *environment, const struct 
 		add_user(environment, user);
 }
 
+/* A start needs to signal only the other resources of its role. Every other command of the
+ * configuration is there to act on processes that it has not started, and so is a driver. */
+static struct child_bounds bounds_of(const struct resource *resource, const char *event,
+                                     const struct command *command)
+{
+	const struct config *config = resource->context->config;
+	const struct config_resource *own = resource->config;
+	const bool is_start = strcmp(event, "start") == 0 && own->driver[0] == '\0';
+	if (strcmp(command->words, COMMAND_SELF) == 0)
+		return (struct child_bounds){.owner = own->name};
+	return (struct child_bounds){
+	    .owner = own->name,
+	    .stop = is_start ? &own->stop : NULL,
+	    .may_signal = !is_start || (config != NULL && account_is_shared_in_role(config, own)),
+	    .is_exempt = tracking_is_unbounded(resource)};
+}
+
 void task_call_fill(struct task_call *call, const struct resource *resource, const char *event,
                     const struct command *command, const struct user *user)
 {
@@ -93,7 +110,8 @@ void task_call_fill(struct task_call *call, const struct resource *resource, con
 	                                       .environment = call->environment.words,
 	                                       .directory = resource->config->directory,
 	                                       .user = user,
-	                                       .name = resource->config->name};
+	                                       .name = resource->config->name,
+	                                       .bounds = bounds_of(resource, event, command)};
 	if (strcmp(command->words, COMMAND_SELF) != 0)
 		call->options.secret_files = &resource->config->secret_files;
 }
@@ -324,6 +342,9 @@ static enum code spawn(struct task *task, const struct task_options *options, st
 	task_call_set_input(&call, options->input);
 	if (options->add_variables != NULL)
 		options->add_variables(options->context, &call.environment);
+	if (call.options.bounds.stop != NULL && resource->context->config != NULL &&
+	    account_check_secrets(resource->context->config, resource->config, error) != CODE_OK)
+		return error->code;
 	const enum code code =
 	    task->is_waiting ? CODE_OK : tracking_output_path(resource, task->what, output, error);
 	if (code != CODE_OK)

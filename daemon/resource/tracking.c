@@ -51,6 +51,18 @@ static void describe(const struct resource *resource, struct run_record *run_rec
 		place_find(resource->context->config, resource->config, &run_record->place);
 }
 
+bool tracking_is_unbounded(const struct resource *resource)
+{
+	const char *run_dir = resource->context->run_dir;
+	struct run_record found;
+	if (resource->recorded != NULL)
+		return !resource->recorded->is_bounded;
+	return run_dir != NULL && resource->ops != NULL && resource->ops->parts->what != NULL &&
+	       run_record_find(run_dir, resource->ops->parts->what, resource->config->name, &found,
+	                       &(struct error){0}) == CODE_OK &&
+	       !found.is_bounded;
+}
+
 void tracking_init_record(const struct resource *resource, enum run_record_kind kind,
                           struct run_record *run_record)
 {
@@ -59,6 +71,7 @@ void tracking_init_record(const struct resource *resource, enum run_record_kind 
 	snprintf(run_record->resource, sizeof run_record->resource, "%s", resource->config->name);
 	snprintf(run_record->role, sizeof run_record->role, "%s", resource->role);
 	run_record->epoch = resource->epoch;
+	run_record->is_bounded = !tracking_is_unbounded(resource);
 	run_record->boot = resource->context->boot;
 	run_record->digest = resource->recorded != NULL ? resource->recorded->digest
 	                                                : digest_program(resource->config);

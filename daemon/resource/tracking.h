@@ -64,3 +64,6 @@ void tracking_restore_failure(struct resource *resource, const struct run_record
  * use this as `matches` in struct resource_part. */
 bool tracking_same_program(const struct resource_context *context,
                            const struct config_resource *config, const struct run_record *record);
+
+/* Returns whether the resource still runs from a start by a version without child_bounds. */
+bool tracking_is_unbounded(const struct resource *resource);

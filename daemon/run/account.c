@@ -7,7 +7,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/probe.h"
 #include "config/resource_type.h"
+#include "daemon/platform/run_as.h"
 
 /* "root" means the daemon's own rights, and is the default for some types. */
 static void forget_root(char user[NAME_BYTES])
@@ -116,4 +118,100 @@ bool account_can_run(const struct account *account)
 const struct user *account_user(const struct account *account)
 {
 	return account->is_other ? &account->user : NULL;
+}
+
+/* --- who shares the common account */
+
+static bool is_common(const char *user)
+{
+	return strcmp(user, platform_common_account()) == 0;
+}
+
+static bool runs_as_common(const struct config_resource *resource)
+{
+	return is_common(resource->user) && resource->start.word_count > 0 &&
+	       strcmp(resource->start.words, COMMAND_SELF) != 0;
+}
+
+/* Returns the roles that list the resource, a bit each. */
+static uint64_t roles_of(const struct config *config, const struct config_resource *resource)
+{
+	uint64_t roles = 0;
+	for (uint8_t r = 0; resource != NULL && r < config->setup.role_count; r++)
+		for (uint8_t i = 0; i < config->roles[r].resource_count; i++)
+			if (strcmp(config->resources[config->roles[r].resources[i]].name,
+			           resource->name) == 0)
+				roles |= UINT64_C(1) << r;
+	return roles;
+}
+
+bool account_is_shared_in_role(const struct config *config, const struct config_resource *resource)
+{
+	const uint64_t roles = roles_of(config, resource);
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		for (uint8_t i = 0; (roles >> r & 1) != 0 && i < config->roles[r].resource_count;
+		     i++) {
+			const struct config_resource *other =
+			    &config->resources[config->roles[r].resources[i]];
+			if (runs_as_common(other) && strcmp(other->name, resource->name) != 0)
+				return true;
+		}
+	return false;
+}
+
+static bool probes_as_common(const struct config *config, uint8_t index)
+{
+	const char *user = account_of_probe(&config->resources[index]);
+	for (const struct config_probe *probe = NULL;
+	     (probe = probe_next(config, index, probe)) != NULL;)
+		if (probe->kind == PROBE_EXEC && (user[0] == '\0' || is_common(user)))
+			return true;
+	return false;
+}
+
+static bool notifies_as_common(const struct config *config)
+{
+	unsigned words = (unsigned)config->notify.word_count + config->hook.word_count;
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		words += (unsigned)config->roles[r].notify.word_count +
+		         config->roles[r].hook.word_count +
+		         config->roles[r].notify_state.word_count;
+	return words > 0 && is_common(config->notify_user);
+}
+
+/* Returns the name of a resource or match outside `roles` that has a program of the common account,
+ * or NULL. */
+static const char *find_outsider(const struct config *config, uint64_t roles)
+{
+	for (uint8_t i = 0; i < config->resource_count; i++)
+		if ((runs_as_common(&config->resources[i]) || probes_as_common(config, i)) &&
+		    (roles_of(config, &config->resources[i]) & roles) == 0)
+			return config->resources[i].name;
+	for (uint8_t i = 0; i < config->match_count; i++) {
+		const struct config_match *match = &config->matches[i];
+		if ((match->command.word_count > 0 || match->version[0] != '\0') &&
+		    is_common(match->user) && (roles >> match->role & 1) == 0)
+			return match->name;
+	}
+	return NULL;
+}
+
+enum code account_check_secrets(const struct config *config, const struct config_resource *resource,
+                                struct error *error)
+{
+	const bool has_secrets =
+	    resource != NULL ? is_common(resource->user) && resource->secret_files.word_count > 0
+			     : notifies_as_common(config) && config->secret_files.word_count > 0;
+	if (PLATFORM_KEEPS_APART || !has_secrets)
+		return CODE_OK;
+	const char *other = find_outsider(config, roles_of(config, resource));
+	if (other == NULL && resource != NULL && notifies_as_common(config))
+		other = "notifications and hooks";
+	if (other == NULL)
+		return CODE_OK;
+	return error_set(error, CODE_DENIED,
+	                 "the programs of %s run as %s too, and could read the secret_files: add "
+	                 "`%s = NAME` with an account that they do not use, such as LocalService",
+	                 other, platform_common_account(),
+	                 resource != NULL ? "user" : "notify_user");
 }

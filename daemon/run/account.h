@@ -44,3 +44,13 @@ bool account_can_run(const struct account *account);
 /* Returns the user for struct child_options, borrowed from the account, or NULL to run as this
  * process. */
 const struct user *account_user(const struct account *account);
+
+/* Returns whether another resource in one of the resource's roles runs programs as the common
+ * account. `resource` may be a copy of one of config->resources. */
+bool account_is_shared_in_role(const struct config *config, const struct config_resource *resource);
+
+/* On a system that cannot keep the programs of the common account apart, returns CODE_DENIED, with
+ * the line to add, if programs outside the resource's roles could read its secret_files. If
+ * `resource` is NULL, checks the secret_files of notifications and hooks instead. */
+enum code account_check_secrets(const struct config *config, const struct config_resource *resource,
+                                struct error *error);

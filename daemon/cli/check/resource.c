@@ -12,6 +12,7 @@
 #include "config/replicated.h"
 #include "config/resource_type.h"
 #include "config/suggest.h"
+#include "daemon/cli/base/exposed.h"
 #include "daemon/cli/check/checks.h"
 #include "daemon/cli/check/program.h"
 #include "daemon/cli/check/report.h"
@@ -547,8 +548,22 @@ static void check_resource(struct check *check, const struct config_resource *re
 	check->resource = NULL;
 }
 
+static void report_exposed(void *context, const struct exposed *exposed)
+{
+	struct check *check = context;
+
+	check->resource = exposed->resource;
+	check_missing(check, check_name(exposed->section, exposed->key).text, "%s",
+	              exposed->why.text);
+	check->resource = NULL;
+}
+
 void check_resources(struct check *check)
 {
+	exposed_find(&(struct exposed_search){.config = check->config,
+	                                      .daemon = check->guard,
+	                                      .found = report_exposed,
+	                                      .context = check});
 	check_each_resource(check, check_resource, NULL);
 	for (uint8_t r = 0; r < check->config->setup.role_count; r++)
 		if (setup_role_lists(&check->config->setup.roles[r], check->config->setup.self))

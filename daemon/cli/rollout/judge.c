@@ -14,6 +14,7 @@
 #include "config/value.h"
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
+#include "daemon/cli/base/exposed.h"
 #include "daemon/cli/rollout/schedule.h"
 #include "daemon/platform/run_as.h"
 #include "daemon/run/account.h"
@@ -224,6 +225,17 @@ static struct edit_verdict judge_with_status(struct edit *edit, const cJSON *sta
 	return first;
 }
 
+static void object_to_exposed(void *context, const struct exposed *exposed)
+{
+	struct edit_verdict *verdict = context;
+
+	if (verdict->objection != EDIT_ACCEPTED)
+		return;
+	verdict->objection = EDIT_NO_PROGRAM;
+	(void)error_set(&verdict->why, CODE_DENIED, "%s %s: %s", exposed->section, exposed->key,
+	                exposed->why.text);
+}
+
 struct edit_verdict judge_edit(const struct options *options, const struct config *after,
                                const cJSON *status, unsigned objections, struct buffer *others)
 {
@@ -239,10 +251,18 @@ struct edit_verdict judge_edit(const struct options *options, const struct confi
 	local_apply(before);
 	account_fill(before, client_lock_holder(options->run_dir));
 	edit_read_facts(&edit, options->state_dir, options->run_dir);
-	const struct edit_verdict verdict =
-	    status != NULL ? judge_with_status(&edit, status, objections, others)
-			   : edit_judge(&edit, objections);
+	struct edit_verdict verdict = status != NULL
+	                                  ? judge_with_status(&edit, status, objections, others)
+	                                  : edit_judge(&edit, objections);
 
+	/* Only new commands count, so that the reload of an upgrade is never refused. */
+	if (status != NULL && (objections & EDIT_NO_PROGRAM) != 0)
+		exposed_find(
+		    &(struct exposed_search){.config = after,
+		                             .before = before,
+		                             .daemon = client_lock_holder(options->run_dir),
+		                             .found = object_to_exposed,
+		                             .context = &verdict});
 	free(before);
 	return verdict;
 }

@@ -136,7 +136,8 @@ static enum code start(struct lane *lane, struct entry change, struct error *err
 	    .secret_files = is_retired ? &config->retired_secret_files : &config->secret_files,
 	    .directory = "",
 	    .user = account_user(account),
-	    .name = "notify"};
+	    .name = "notify",
+	    .bounds.may_signal = true};
 	const struct program_events events = {.context = lane, .ended = on_ended};
 	return program_start(&lane->program, states->settings.loop, &options,
 	                     config->notify_timeout, &events, error);

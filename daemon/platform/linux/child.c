@@ -561,7 +561,7 @@ static enum code start_watched(struct child *child, uv_loop_t *loop,
 		 * reserved processors. */
 		if (sched_getaffinity(getppid(), sizeof launch.processors, &launch.processors) != 0)
 			memset(&launch.processors, 0xff, sizeof launch.processors);
-		launch_prepare(&launch, options->command);
+		launch_prepare(&launch, options);
 		code = start_process(child, options, &launch, error);
 	}
 	close_ends(&ends);

@@ -27,6 +27,7 @@
 #include "config/text.h"
 #include "daemon/platform/child.h"
 #include "daemon/platform/linux/cgroup.h"
+#include "daemon/platform/linux/exposure.h"
 #include "daemon/platform/linux/spawn.h"
 #include "daemon/platform/linux/users.h"
 #include "daemon/platform/run_as.h"
@@ -253,6 +254,48 @@ enum code platform_may_use(const struct user *user, const char *path, enum use u
 	                 : reason == EROFS ? CODE_UNSUPPORTED
 	                                   : CODE_DENIED,
 	                 "%s", strerror(reason));
+}
+
+struct inquiry {
+	struct exposure of;
+	const struct command *command;
+	struct error error;
+};
+
+static void inquire(void *data)
+{
+	struct inquiry *inquiry = data;
+	(void)exposure_check(&inquiry->of, inquiry->command, &inquiry->error);
+}
+
+enum code platform_check_exposure(const struct command_place *place, const struct command *command,
+                                  struct error *error)
+{
+	struct inquiry inquiry = {.of = {geteuid(), getegid(), place->directory,
+	                                 place->search != NULL ? place->search : CHILD_PATH},
+	                          .command = command};
+	char process[32];
+	struct stat daemon;
+	(void)snprintf(process, sizeof process, "/proc/%lld", (long long)place->daemon);
+	if (place->daemon > 0 && stat(process, &daemon) == 0) {
+		inquiry.of.user = daemon.st_uid;
+		inquiry.of.group = daemon.st_gid;
+	}
+	if (place->user != NULL) {
+		const struct identity who = credentials_of(place->user);
+		if (who.user != 0 && who.user != inquiry.of.user)
+			return CODE_OK;
+		inquiry.of.user = who.user;
+		inquiry.of.group = who.group;
+	}
+	/* The command's user may see directories that this process cannot enter. */
+	if (!platform_as_user(geteuid() == 0 ? NULL : place->user, inquire, &inquiry,
+	                      sizeof inquiry))
+		inquire(&inquiry);
+	if (inquiry.error.code != CODE_DENIED)
+		return CODE_OK;
+	*error = inquiry.error;
+	return CODE_DENIED;
 }
 
 enum code platform_check_group(const char *name, struct error *error)

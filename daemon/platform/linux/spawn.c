@@ -27,7 +27,9 @@
 #include <unistd.h>
 
 #include "daemon/platform/child.h"
+#include "daemon/platform/linux/apart.h"
 #include "daemon/platform/linux/cgroup.h"
+#include "daemon/platform/linux/exposure.h"
 #include "daemon/platform/linux/ping.h"
 #include "daemon/platform/linux/users.h"
 
@@ -43,9 +45,14 @@ enum stage {
 
 enum { SIGNALS = 64, EXIT_NOT_RUN = 127, SAFE_FD = 10, CLOSE_ON_EXEC = 1 << 2 };
 
-void launch_prepare(struct launch *launch, const struct command *command)
+void launch_prepare(struct launch *launch, const struct child_options *options)
 {
+	const struct command *command = options->command;
 	const char *word = command->words;
+	launch->command = command;
+	launch->bounds = options->bounds;
+	if (launch->bounds.owner == NULL)
+		launch->bounds.owner = options->name != NULL ? options->name : "";
 	for (unsigned i = 0; i < command->word_count; i++) {
 		launch->words[i] = word;
 		word += strlen(word) + 1;
@@ -113,12 +120,19 @@ static void limit_processes(uint64_t processes)
 	setrlimit(RLIMIT_NPROC, &limit);
 }
 
-/* Gives a ping probe a separate group, which keeps its raw sockets from other programs of its
- * account: the kernel lets a process trace another, or take its descriptors, only if their groups
- * are the same, too. The group does not exist in every user namespace. */
+/* Keeps the programs of the common account from each other. A ping probe gets a separate group
+ * under any account, which keeps its raw sockets from other programs; see apart.c. That group does
+ * not exist in every user namespace. */
 static void set_apart(const struct launch *launch)
 {
 	enum { NO_GROUP = 65534 };
+	const struct child_bounds *bounds = &launch->bounds;
+	if (!bounds->is_exempt && strcmp(launch->user->name, platform_common_account()) == 0) {
+		if (!apart_take_group(bounds->owner, launch->words[0][0] != '/'))
+			give_up(launch, STAGE_USER);
+		if (!bounds->may_signal)
+			apart_limit_signals();
+	}
 	if (ping_is_command(launch->words))
 		(void)!setgid(NO_GROUP);
 }
@@ -223,6 +237,25 @@ static void read_secrets(const struct launch *launch, struct child_environment *
 	_exit(EXIT_NOT_RUN);
 }
 
+/* Refuses a privileged command that others can change. This runs as the command's user, and so sees
+ * the files that exec will see. */
+static void check_exposure(const struct launch *launch, uid_t daemon)
+{
+	struct exposure of = {geteuid(), getegid(), launch->directory, ""};
+	struct launch_failure failure = {0};
+	if (launch->bounds.is_exempt || (of.user != 0 && of.user != daemon))
+		return;
+	for (const char *const *word = launch->environment; *word != NULL; word++)
+		if (strncmp(*word, "PATH=", 5) == 0)
+			of.search = *word + 5;
+	if (exposure_check(&of, launch->command, &failure.why) == CODE_OK &&
+	    (launch->bounds.stop == NULL ||
+	     exposure_check(&of, launch->bounds.stop, &failure.why) != CODE_DENIED))
+		return;
+	send(launch->channel, &failure, sizeof failure, MSG_NOSIGNAL);
+	_exit(EXIT_NOT_RUN);
+}
+
 /* Opens the sockets of a ping probe, replacing descriptors that exec would close. The probe itself
  * reports missing sockets. Returns the first descriptor that the program does not inherit. */
 static unsigned open_ping_sockets(const struct launch *launch)
@@ -266,11 +299,13 @@ _Noreturn void launch_run(const struct launch *launch)
 	be_first_to_end();
 	read_secrets(&moved, &environment);
 	const unsigned kept = open_ping_sockets(&moved);
+	const uid_t daemon = geteuid();
 	become_user(&moved);
 	drop_rights(&moved);
 	drop_priority(&moved);
 	if (chdir(launch->directory[0] == '\0' ? "/" : launch->directory) != 0)
 		give_up(&moved, STAGE_DIRECTORY);
+	check_exposure(&moved, daemon);
 	/* The daemon's own descriptors are all close-on-exec; this covers those that it
 	 * inherited. */
 	syscall(SYS_close_range, kept, ~0U, CLOSE_ON_EXEC);

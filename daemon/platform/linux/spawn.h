@@ -9,6 +9,7 @@
 #include <stddef.h>
 
 #include "config/config.h"
+#include "daemon/platform/child.h"
 #include "daemon/platform/platform.h"
 
 /* The daemon's value for /proc/PID/oom_score_adj (proc(5)): it is killed last, except for processes
@@ -16,7 +17,9 @@
 #define HOLD_OOM_SCORE "-900"
 
 struct launch {
+	const struct command *command;
 	const char *words[CONFIG_WORDS_MAX + 1];
+	struct child_bounds bounds; /* `owner` is not NULL */
 	const char *const *environment;
 	const struct command *secret_files; /* variables to read from files; may be NULL */
 	const char *directory;
@@ -40,7 +43,8 @@ struct launch_failure {
 	struct error why; /* replaces `stage` and `reason`, unless its code is CODE_OK */
 };
 
-void launch_prepare(struct launch *launch, const struct command *command);
+/* Takes the command and the bounds from the options, which the launch then borrows. */
+void launch_prepare(struct launch *launch, const struct child_options *options);
 /* Returns a descriptor that yields these bytes, which may be NULL, and then end of file; or -1 with
  * errno. */
 int launch_open_input(const char *bytes, size_t length);

@@ -100,6 +100,8 @@ _Noreturn static void run(struct starter *starter)
 	    .input_length = request->input_length,
 	    .listens = starter->fds[STARTER_INPUT] >= 0,
 	    .keeps_rights = request->keeps_rights != 0,
+	    .bounds = {request->owner, &request->stop, request->may_signal != 0,
+	               request->is_exempt != 0},
 	};
 	struct launch launch = {
 	    .environment = environment,
@@ -117,16 +119,16 @@ _Noreturn static void run(struct starter *starter)
 	};
 	(void)close(LIFELINE_FD);
 	if (options.command->length == 0 || !is_whole(options.command) ||
-	    !is_whole(options.secret_files) || !split(request->environment, environment) ||
-	    options.input_length > CHILD_INPUT_BYTES || !is_writable(launch.channel, S_IFSOCK) ||
-	    !is_writable(launch.output, S_IFIFO) ||
+	    !is_whole(options.secret_files) || !is_whole(options.bounds.stop) ||
+	    !split(request->environment, environment) || options.input_length > CHILD_INPUT_BYTES ||
+	    !is_writable(launch.channel, S_IFSOCK) || !is_writable(launch.output, S_IFIFO) ||
 	    (options.listens && !is_writable(launch.input, S_IFSOCK)))
 		_exit(EXIT_NOT_RUN);
 	launch.is_refused = !starter->settings->allows(starter->settings->context, &options, user);
 	if (!options.listens)
 		launch.input = launch_open_input(options.input, options.input_length);
 	sodium_memzero(request->input, sizeof request->input);
-	launch_prepare(&launch, options.command);
+	launch_prepare(&launch, &options);
 	launch_run(&launch);
 }
 
@@ -242,6 +244,7 @@ static bool receive(struct starter *starter)
 		memcpy(starter->fds, CMSG_DATA(part), part->cmsg_len - CMSG_LEN(0));
 	request->id.group[sizeof request->id.group - 1] = '\0';
 	request->directory[sizeof request->directory - 1] = '\0';
+	request->owner[sizeof request->owner - 1] = '\0';
 	request->user.name[sizeof request->user.name - 1] = '\0';
 	memset(request->environment + sizeof request->environment - 2, 0, 2);
 	return true;

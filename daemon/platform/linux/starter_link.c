@@ -106,6 +106,8 @@ pid_t starter_run(const struct child_options *options, const struct launch *laun
 	                                  .command = *options->command,
 	                                  .has_user = options->user != NULL,
 	                                  .keeps_rights = options->keeps_rights,
+	                                  .may_signal = launch->bounds.may_signal,
+	                                  .is_exempt = launch->bounds.is_exempt,
 	                                  .processors = launch->processors,
 	                                  .processes = launch->processes,
 	                                  .input_length = (uint32_t)options->input_length};
@@ -120,6 +122,9 @@ pid_t starter_run(const struct child_options *options, const struct launch *laun
 	}
 	(void)snprintf(request.id.group, sizeof request.id.group, "%s", launch->group);
 	(void)snprintf(request.directory, sizeof request.directory, "%s", options->directory);
+	(void)snprintf(request.owner, sizeof request.owner, "%s", launch->bounds.owner);
+	if (launch->bounds.stop != NULL)
+		request.stop = *launch->bounds.stop;
 	if (options->secret_files != NULL)
 		request.secret_files = *options->secret_files;
 	if (options->user != NULL)

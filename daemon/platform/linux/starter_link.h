@@ -31,9 +31,10 @@ struct starter_request {
 	 * environment word in place of the group. */
 	struct child_id id;
 
-	struct command command, secret_files;
+	struct command command, secret_files, stop;
+	char owner[NAME_BYTES];
 	char directory[CONFIG_PATH_BYTES];
-	uint8_t has_user, keeps_rights;
+	uint8_t has_user, keeps_rights, may_signal, is_exempt;
 	struct user user;
 	cpu_set_t processors;
 	uint64_t processes;

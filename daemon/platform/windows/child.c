@@ -551,12 +551,25 @@ static bool find_directory(const char *path, wchar_t directory[TEXT_PATH_UNITS])
 	                       : text_to_wide(path, directory, TEXT_PATH_UNITS);
 }
 
+static enum code check_exposure(const struct child_options *options, struct error *error)
+{
+	const struct command_place place = {.user = options->user, .directory = options->directory};
+	if (options->bounds.is_exempt)
+		return CODE_OK;
+	const enum code code = platform_check_exposure(&place, options->command, error);
+	return code == CODE_OK && options->bounds.stop != NULL
+	           ? platform_check_exposure(&place, options->bounds.stop, error)
+	           : code;
+}
+
 static enum code prepare(struct start *start, struct child *child, uv_loop_t *loop,
                          const struct child_options *options, struct error *error)
 {
 	const struct output_events heard = child_output_events(child);
 	enum code code = arguments_of(options->command, &start->arguments, error);
 	blocking_begin("a secret file to be read or a user to be logged on");
+	if (code == CODE_OK)
+		code = check_exposure(options, error);
 	if (code == CODE_OK)
 		code = child_environment_make(&start->variables, options->environment,
 		                              options->secret_files, error);

@@ -7,16 +7,24 @@
 #include <winsock2.h>
 #include <windows.h>
 
+#include "config/command.h"
+#include "config/text.h"
+#include "config/value.h"
 #include "daemon/platform/run_as.h"
+#include "daemon/platform/windows/directory_check.h"
 #include "daemon/platform/windows/logon.h"
 #include "daemon/platform/windows/spawn.h"
 #include "daemon/platform/windows/system.h"
+#include "daemon/platform/windows/users.h"
 
-/* Changes nothing: on Windows only an administrator may run the daemon, and an administrator has
- * all the rights of the service. */
+/* All programs of an account have the same token, and so may open each other's processes. */
+const bool PLATFORM_KEEPS_APART = false;
+
+/* Changes no rights, because an administrator has all those of the service. But the service does
+ * not trust a file that this administrator's own account can change. */
 enum code platform_become_daemon(int64_t guard, struct error *text)
 {
-	(void)guard;
+	(void)account_stand_in_for_service(guard);
 	text->code = CODE_OK;
 	text->text[0] = '\0';
 	return CODE_OK;
@@ -80,6 +88,63 @@ enum code platform_may_use(const struct user *user, const char *path, enum use u
 	                 : reason == ERROR_WRITE_PROTECT ? CODE_UNSUPPORTED
 	                                                 : CODE_DENIED,
 	                 "%s", text_reason(reason).text);
+}
+
+/* --- programs that others can change */
+
+static bool is_absent(const char *path)
+{
+	wchar_t wide[TEXT_PATH_UNITS];
+	if (!text_to_wide(path, wide, TEXT_PATH_UNITS))
+		return true;
+	if (GetFileAttributesW(wide) != INVALID_FILE_ATTRIBUTES)
+		return false;
+	const DWORD reason = GetLastError();
+	return reason == ERROR_FILE_NOT_FOUND || reason == ERROR_PATH_NOT_FOUND ||
+	       reason == ERROR_INVALID_NAME || reason == ERROR_BAD_NETPATH ||
+	       reason == ERROR_BAD_NET_NAME;
+}
+
+/* Whether an argument names code, as in `powershell.exe -File C:/start.ps1`. */
+static bool is_code(const char *word)
+{
+	static const char *const endings[] = {".exe", ".jar", ".js", ".pl", ".py", ".vbs", ".wsf"};
+	const char *ending = strrchr(word, '.');
+	bool is_so = arguments_is_script(word);
+	for (size_t i = 0; ending != NULL && i < sizeof endings / sizeof *endings; i++)
+		is_so = is_so || _stricmp(ending, endings[i]) == 0;
+	return is_so && value_is_absolute(word);
+}
+
+/* Windows loads libraries from beside a program, so others must not add files there either. */
+static enum code check_code(const char *path, bool is_program, struct error *error)
+{
+	char directory[FILE_PATH_BYTES + 1];
+	if (is_absent(path))
+		return CODE_OK;
+	const enum code code = directory_check(path, error);
+	if (code != CODE_OK || !is_program)
+		return code;
+	file_directory_of(path, directory);
+	/* "C:" without a backslash means the drive's working directory. */
+	text_append(directory, sizeof directory, "\\");
+	return directory_check(directory, error);
+}
+
+enum code platform_check_exposure(const struct command_place *place, const struct command *command,
+                                  struct error *error)
+{
+	if (strcmp(command->words, COMMAND_SELF) == 0 ||
+	    (place->user != NULL && !account_is_self(account_sid(place->user))))
+		return CODE_OK;
+	for (unsigned i = 0; i < command->word_count; i++) {
+		const char *word = command_word(command, i);
+		struct error why;
+		if ((i == 0 || is_code(word)) &&
+		    check_code(word, i == 0 && !arguments_is_script(word), &why) != CODE_OK)
+			return error_set(error, CODE_DENIED, "%s", why.text);
+	}
+	return CODE_OK;
 }
 
 bool platform_is_program(const char *path, const char header[PROGRAM_HEADER_BYTES])
