@@ -84,8 +84,8 @@ def test_a_host_whose_unit_fails_to_stop_resets_itself(cluster):
     owner = cluster.wait_up("vm")
     (other,) = set(cluster.nodes) - {owner}
     cluster.containers[owner].must("touch", "/run/stuck")
-    cluster.members[owner].daemon.is_expected_to_end = True
+    cluster.containers[owner].program.is_expected_to_end = True
     cluster.isolate(owner)
     cluster.wait_for(lambda: works(cluster, other), "the other node takes over", PATIENCE)
-    assert not cluster.containers[owner].is_running()
+    assert not cluster.containers[owner].program.is_running()
     cluster.power_off(owner)

@@ -121,13 +121,15 @@ static void start_ended(struct script *script, const char *problem)
 	const struct task_end end = task_end(script->commands[COMMAND_START].task);
 	/* These facts are recorded even for an interrupted start, because the stop depends on
 	 * them. */
-	script->never_started = end.never_began;
+	script->is_put_off =
+	    end.exited && end.number != 0 && end.number == dialect_of(script)->put_off;
+	script->never_started = end.never_began || script->is_put_off;
 	script->not_installed = says_not_installed(script, &end);
 	/* Remove the run record, or a later worker would insist on running `stop`, whose program
 	 * may be missing too. */
 	if (script->never_started)
 		tracking_remove(script->resource, "script");
-	if (script->phase != SCRIPT_STARTING)
+	if (script->phase != SCRIPT_STARTING || script->is_put_off)
 		return;
 	if (script->is_start_adopted)
 		ask_after_start(script);
@@ -219,7 +221,14 @@ static void on_command_ended(void *context, enum script_action which, const char
 
 static void on_command_gone(void *context)
 {
-	script_stop_proceed(context);
+	struct script *script = context;
+	if (script->phase == SCRIPT_STARTING && script->is_put_off &&
+	    script->commands[COMMAND_START].task == NULL) {
+		script->phase = SCRIPT_STOPPED;
+		resource_report(script->resource, REPORT_REFUSED);
+	} else {
+		script_stop_proceed(script);
+	}
 }
 
 static struct span status_limit(const struct script *script)
@@ -337,6 +346,7 @@ void script_start(struct resource *resource)
 	struct script *script = resource->kind;
 	struct error error;
 	script->is_forced = script->start_ended = script->is_start_adopted = false;
+	script->is_put_off = false;
 	script->never_started = script->not_installed = script->left_processes = false;
 	resource->mark = (struct service_mark){0};
 	resource->silent_for = resource->unchecked_for = (struct span){0};

@@ -38,6 +38,7 @@ struct script {
 	enum script_phase phase;
 	bool start_ended;   /* `start` has exited by itself with status 0 */
 	bool never_started; /* the program of `start` has not run, so there is nothing to stop */
+	bool is_put_off;    /* `start` has done nothing, and is to be repeated */
 	/* `start` reported that its software is not installed; see struct dialect */
 	bool not_installed;
 	/* processes of `start` ran until the stop, so their exit shows that it is down */

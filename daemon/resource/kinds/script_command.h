@@ -69,6 +69,9 @@ struct dialect {
 	/* The exit status by which `reload` reports that it is not implemented, or 0 if there is
 	 * none. */
 	int not_implemented;
+	/* The exit status by which `start` reports that it has done nothing and is to be repeated,
+	 * or 0 if there is none. */
+	int put_off;
 	/* Returns what the exit status `number` and the last output line of `status` prove.
 	 * `exited` is false if the command was killed or never started. */
 	enum script_verdict (*verdict)(bool exited, int number, const char *last_line);

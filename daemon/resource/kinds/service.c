@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "config/command.h"
+#include "config/overlap.h"
 #include "config/service.h"
 #include "daemon/resource/kinds/script.h"
 #include "daemon/resource/kinds/service_action.h"
@@ -38,7 +39,8 @@ static void expect(struct resource *resource, struct span limit)
 
 static_assert(MANAGED_WORD_BYTES + sizeof SERVICE_GRACE_VARIABLE "=9223372036854775807" +
                       sizeof SERVICE_KILL_VARIABLE "=0" + sizeof SERVICE_DUE_VARIABLE "=1" +
-                      sizeof SERVICE_RESERVE_VARIABLE "=1" <=
+                      sizeof SERVICE_RESERVE_VARIABLE "=1" +
+                      sizeof SERVICE_COVERED_VARIABLE "=9223372036854" <=
                   TASK_KIND_BYTES,
               "the variables fit");
 
@@ -65,6 +67,10 @@ static void add_variables(struct task_environment *environment, const struct scr
 		return;
 	if (!task->resource->config->everywhere && task->resource->config->stray == STRAY_STOP)
 		task_environment_add(environment, SERVICE_RESERVE_VARIABLE "=1");
+	if (task->which == COMMAND_START &&
+	    overlap_matters_anywhere(task->resource->context->config, task->resource->config))
+		task_environment_add(environment, SERVICE_COVERED_VARIABLE "=%" PRId64,
+		                     task->resource->unit_stop.ns / 1000000);
 	managed_list(&managed, task->resource->context->config, task->resource->config);
 	managed_format(&managed, word);
 	task_environment_add(environment, "%s", word);
@@ -160,6 +166,8 @@ static bool take(struct resource *resource, enum script_action which, const char
 	const bool begins_stop =
 	    report.mark.is_stopping && service_mark_awaits_stop(resource->mark);
 	resource->mark.is_stopping |= begins_stop;
+	if (which == COMMAND_START)
+		resource->unit_stop = report.mark.stop_limit;
 	take_times(script, which, &report);
 	if (which == COMMAND_STATUS)
 		take_doubt(resource, report.is_up, report.may_run);
@@ -187,6 +195,7 @@ static const struct dialect dialect = {
     .is_plain = true,
     .watch_goes_on = true,
     .not_implemented = SERVICE_CANNOT_RELOAD,
+    .put_off = SERVICE_IS_PUT_OFF,
     .verdict = verdict,
     .stop_is_final = SERVICE_MAY_RUN,
     .final_stop = final_stop,

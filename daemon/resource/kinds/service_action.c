@@ -212,9 +212,8 @@ static void report(const struct service_view *view, struct span start, struct sp
 	if (getenv("FAILOVERD_RESOURCE") == NULL)
 		return;
 	if (made.is_up && (view->has_stop_command || doubt_stop_limit(view).ns > 0))
-		made.mark = (struct service_mark){.up_at = up_at,
-		                                  .main_pid = view->main_pid,
-		                                  .stop_limit = doubt_stop_limit(view)};
+		made.mark = (struct service_mark){.up_at = up_at, .main_pid = view->main_pid};
+	made.mark.stop_limit = doubt_stop_limit(view);
 	service_report_write(&made, line);
 	(void)print_result(SERVICE_IS_FINE, line);
 }
@@ -309,6 +308,12 @@ static const char *find_missing_reservation(const struct service_view *view)
 	                        : NULL;
 }
 
+static bool is_stop_covered(const struct service_view *view)
+{
+	const char *ms = getenv(SERVICE_COVERED_VARIABLE);
+	return ms == NULL || doubt_stop_limit(view).ns / 1000000 <= strtoll(ms, NULL, 10);
+}
+
 /* Makes one attempt to start the service, and closes `manager`, which is NULL if there is no
  * connection yet. Sets *is_barred if the reservations may be the reason for a failure. */
 static enum service_result try_start(struct service_manager *manager, const char *name,
@@ -340,6 +345,10 @@ static enum service_result try_start(struct service_manager *manager, const char
 		             remedy);
 	}
 	struct progress progress = {.view = &view, .is_start = true, .began = platform_now()};
+	if (!is_stop_covered(&view)) {
+		report_progress(&progress, INSTANT_NEVER);
+		return end(manager, SERVICE_IS_PUT_OFF);
+	}
 	service_watch_jobs(manager, on_busy, &progress);
 	/* Stop the service first, or it would wait for the manager's next retry. */
 	if (view.state == SERVICE_RETURNING)

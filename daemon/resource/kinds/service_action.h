@@ -43,6 +43,9 @@ bool service_report_read(const char *line, struct service_report *report);
 #define SERVICE_DUE_VARIABLE "FAILOVERD_STOP_DUE"
 /* Its values say whether any action has seen a stop begin since then. */
 enum { DUE_UNSEEN = 1, DUE_SEEN };
+/* This environment variable has the stop timeout, in milliseconds, that the role's release allows
+ * for. A start that finds a longer one only reports it. It is not set if no release has to. */
+#define SERVICE_COVERED_VARIABLE "FAILOVERD_STOP_COVERED"
 /* This environment variable is set if nothing but the daemon is to start the service. */
 #define SERVICE_RESERVE_VARIABLE "FAILOVERD_RESERVE"
 
@@ -86,6 +89,7 @@ enum service_result {
 	/* The service's stop command failed or was killed, and the manager will not run it
 	 * again. */
 	SERVICE_MAY_RUN = 5,
+	SERVICE_IS_PUT_OFF = 6, /* nothing was started; see SERVICE_COVERED_VARIABLE */
 };
 
 /* How many seconds service_confirm waits. */
