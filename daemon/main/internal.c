@@ -18,6 +18,7 @@
 #include "daemon/resource/kinds/dns.h"
 #include "daemon/resource/kinds/health_port.h"
 #include "daemon/resource/kinds/service_action.h"
+#include "daemon/resource/kinds/service_sweep.h"
 #include "daemon/resource/probe/builtin.h"
 #include "daemon/witness/helper.h"
 
@@ -47,10 +48,11 @@ static enum exit_code run_unit(const struct options *options)
 	static const struct {
 		const char *word;
 		enum service_result (*action)(const char *name);
-	} actions[] = {
-	    {"stop", service_stop},       {"confirm", service_confirm}, {"clear", service_clear},
-	    {"reload", service_reload},   {"status", service_status},   {"find", service_find},
-	    {"standby", service_standby}, {"observe", service_observe}, {"follow", service_follow}};
+	} actions[] = {{"stop", service_stop},       {"confirm", service_confirm},
+	               {"clear", service_clear},     {"reload", service_reload},
+	               {"status", service_status},   {"find", service_find},
+	               {"standby", service_standby}, {"observe", service_observe},
+	               {"follow", service_follow},   {"sweep", service_sweep}};
 	const struct service_title title = service_title(options->operands[1]);
 	const char *word = options->operands[0], *name = title.text;
 	const char *parameters[OPERANDS_MAX] = {NULL};
@@ -70,7 +72,7 @@ static enum exit_code run_unit(const struct options *options)
 			return (enum exit_code)actions[i].action(name);
 	(void)fprintf(stderr,
 	              "failoverd: unit: expected start, await, stop, confirm, clear, reload, "
-	              "status, find, standby, observe, follow or watch, not %s\n",
+	              "status, find, sweep, standby, observe, follow or watch, not %s\n",
 	              word);
 	return EXIT_USAGE;
 }
@@ -251,8 +253,8 @@ const struct subcommand command_unit = {
     .run = run_unit,
     .summary = "start, stop, watch or query a service",
     .details = "For resources of type service. ACTION is start, await, stop, confirm, clear, "
-	       "reload, status, find, standby or watch; none consults the cluster. WORDs are start "
-	       "parameters. With watch, "
+	       "reload, status, find, sweep, standby or watch; none consults the cluster. WORDs "
+	       "are start parameters. With watch, "
 	       "--timeout is how long the unit may be down while others restart it.\nExit code 0: "
 	       "done, and it is up; 1: not done; 3: it is down; 4: the service manager does not "
 	       "answer; 5: its stop command failed, and it may still run.",

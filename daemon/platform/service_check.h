@@ -35,6 +35,7 @@ struct service {
 	bool escapes_kill;    /* the service starts a container outside its own processes */
 	/* the service needs its stop command, which the service manager skips after a crash */
 	bool skips_stop;
+	bool remains; /* the service counts as up even when it has no process */
 	/* If its code is not CODE_OK, a query about the service has failed, and only the name is
 	 * certain. */
 	struct error doubt;

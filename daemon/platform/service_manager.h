@@ -110,6 +110,9 @@ enum service_order {
 	/* Runs the stop commands of a service that is down. CODE_OK means that they succeeded, and
 	 * CODE_INVALID that they failed. */
 	ORDER_STOP_COMMANDS,
+	/* The same for a service that has not run since the boot. It includes the commands that
+	 * follow a stop, and waits for the services that this one is ordered after. */
+	ORDER_SWEEP,
 };
 
 struct service_manager;

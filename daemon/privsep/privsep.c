@@ -113,7 +113,7 @@ static const struct command *of_unit(struct command *command, const char *action
 
 static void issue_unit(struct privsep *privsep, struct resource *resource)
 {
-	static const char *const actions[] = {"clear", "confirm", "observe", "standby"};
+	static const char *const actions[] = {"clear", "confirm", "observe", "standby", "sweep"};
 	const char *unit = resource->config->unit;
 	struct command command;
 	struct task_call call;

@@ -138,8 +138,11 @@ bool monitor_turn(struct monitor *monitor, struct instant now, bool may_start)
 	}
 	if (!may_start || instant_before(now, monitor->due))
 		return false;
-	start(monitor, now);
-	return true;
+	if (monitor->settings.is_blind)
+		conclude(monitor, FINDING_DOWN);
+	else
+		start(monitor, now);
+	return !monitor->settings.is_blind;
 }
 
 void monitor_reset(struct monitor *monitor, struct instant due)

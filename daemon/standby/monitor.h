@@ -16,6 +16,7 @@ struct monitor;
 struct monitor_settings {
 	struct resource *resource; /* borrowed until monitor_close, as is `account` */
 	const struct account *account;
+	bool is_blind; /* there is nothing to ask, so each check finds the resource down */
 	void *context;
 	/* Called from the event loop for each answer, even if the finding has not changed. */
 	void (*found)(void *context, enum monitor_finding finding);

@@ -43,6 +43,8 @@ struct subject {
 	/* the resource was checked for a stray recently enough to allow unfencing */
 	bool was_checked;
 	bool has_failed_stop; /* the hand-over record says that a stop of the stray has failed */
+	/* the stray was seen running; otherwise it is only stopped because the host went down */
+	bool was_seen;
 	/* how many of the resource's appearances as a stray have been reported */
 	uint32_t reported;
 	struct monitor *monitor; /* owned; NULL if the resource is not monitored */
@@ -117,6 +119,39 @@ static void update_drain(struct standby *standby, struct member_view *view)
 	runner_drain(standby->settings.runner, view->paused);
 }
 
+static bool has_container(const struct subject *subject)
+{
+	return view_of(subject).has_container && subject->resource.config->stray != STRAY_IGNORE;
+}
+
+/* Tells the reconciler the monitor's finding, corrected by what the monitor cannot know. */
+static void observe(struct subject *subject, enum monitor_finding finding)
+{
+	const struct stray_view view = view_of(subject);
+
+	if (finding == FINDING_DOWN && subject->has_failed_stop)
+		finding = FINDING_DOUBTFUL;
+	if (has_container(subject) && (finding == FINDING_DOWN || finding == FINDING_UNKNOWN))
+		finding =
+		    subject->resource.config->stray == STRAY_REPORT ? FINDING_UP : FINDING_LEFT;
+	subject->was_seen |= finding != FINDING_DOWN && finding != FINDING_UNKNOWN;
+	if (view.owes_stop && finding != FINDING_DOUBTFUL)
+		finding = FINDING_LEFT;
+	else if (!subject->was_seen && view.watch->state != STRAY_NONE)
+		finding = FINDING_DOWN; /* The owed stop is done, and nothing speaks against it. */
+	runner_observe(subject->standby->settings.runner, subject->index, finding);
+}
+
+/* Acts on the footprint without waiting for the monitor's next answer. */
+static void observe_footprint(struct subject *subject)
+{
+	const struct stray_view view = view_of(subject);
+
+	if (subject->monitor != NULL && !subject->is_claimed && view.watch->state == STRAY_NONE &&
+	    (view.owes_stop || has_container(subject)))
+		observe(subject, FINDING_UNKNOWN);
+}
+
 static void on_found(void *context, enum monitor_finding finding)
 {
 	struct subject *subject = context;
@@ -125,9 +160,7 @@ static void on_found(void *context, enum monitor_finding finding)
 	timer_set(subject->standby->timer, (struct span){0});
 	subject->was_checked = true;
 	update_drain(subject->standby, &view);
-	runner_observe(subject->standby->settings.runner, subject->index,
-	               finding == FINDING_DOWN && subject->has_failed_stop ? FINDING_DOUBTFUL
-	                                                                   : finding);
+	observe(subject, finding);
 }
 
 static void on_request(void *context, uint8_t resource, enum monitor_request request)
@@ -157,9 +190,9 @@ static const char *describe_stray(const struct subject *subject, const struct st
 		       "there";
 	if (view->is_released && !view->watch->is_always_up)
 		return "stopping it again";
-	if (subject->resource.config->stray == STRAY_REPORT)
+	if (subject->resource.config->stray == STRAY_REPORT && !view->watch->is_left)
 		return "stop it there by hand (stray = report)";
-	if (subject->standby->is_drained && !view->is_pending &&
+	if (subject->standby->is_drained && !view->is_pending && !view->watch->is_left &&
 	    view->watch->spared_until.ns != INSTANT_PAST.ns)
 		return "failoverd leaves it running for five minutes, because the node is drained";
 	if (state != STRAY_PERSISTS)
@@ -184,8 +217,12 @@ static void report(struct subject *subject)
 	const struct stray_view view = view_of(subject);
 	const enum stray_state state = view.watch->state;
 	const char *detail = describe_stray(subject, &view);
+	const bool was_seen = subject->was_seen;
 
-	if (view.watch->count == 0)
+	subject->was_seen = was_seen && state != STRAY_NONE;
+	if (!was_seen && state == STRAY_NONE)
+		subject->reported = view.watch->count;
+	if (!was_seen || view.watch->count == 0)
 		return;
 	if (detail != NULL && (state != STRAY_NONE || view.watch->count != subject->reported))
 		strays_set(strays, subject->index, true, detail);
@@ -398,6 +435,7 @@ static void on_turn(void *context)
 		struct subject *subject = &standby->subjects[i];
 
 		report(subject);
+		observe_footprint(subject);
 		/* Tell the reconciler that no new answer will come: it has already received the
 		 * last answer of the unit's monitor, which still holds. */
 		if (is_awaited(subject) && monitor_is_current(subject->monitor))
@@ -466,12 +504,6 @@ void standby_pause(struct standby *standby, struct instant until)
 
 /* --- opening */
 
-static bool is_constant(const struct command *status)
-{
-	return status->word_count == 0 || strcmp(status->words, "/bin/true") == 0 ||
-	       strcmp(status->words, "/usr/bin/true") == 0;
-}
-
 static bool can_stray(const struct standby_settings *settings, uint8_t index)
 {
 	const struct config *config = settings->config;
@@ -480,8 +512,8 @@ static bool can_stray(const struct standby_settings *settings, uint8_t index)
 
 	return config->setup.members[config->setup.self].is_node && stray->roles != 0 &&
 	       !config->setup.roles[stray->role].retired &&
-	       type_key(resource->type, "stray") != NULL && resource->stray != STRAY_IGNORE &&
-	       !resource->everywhere && !is_constant(&resource->status);
+	       type_key(resource->type, "stray") != NULL && !resource->everywhere &&
+	       (resource->stray != STRAY_IGNORE || runner_stray(settings->runner, index).owes_stop);
 }
 
 static bool is_subject(const struct standby_settings *settings, uint8_t index)
@@ -522,10 +554,12 @@ static bool add_subject(struct standby *standby, uint8_t index)
 	 * daemon's user instead. */
 	if (subject->account.error.code != CODE_OK)
 		return true;
-	subject->monitor = monitor_open(&(struct monitor_settings){.resource = &subject->resource,
-	                                                           .account = &subject->account,
-	                                                           .context = subject,
-	                                                           .found = on_found});
+	subject->monitor = monitor_open(&(struct monitor_settings){
+	    .resource = &subject->resource,
+	    .account = &subject->account,
+	    .is_blind = config->stray == STRAY_IGNORE || script_is_constant(&config->status),
+	    .context = subject,
+	    .found = on_found});
 	runner_watch(settings->runner, index, subject->monitor != NULL, roles_of(subject));
 	return subject->monitor != NULL;
 }
@@ -555,6 +589,10 @@ static enum code fill(struct standby *standby, struct error *error)
 	runner_set_monitors(settings->runner, (struct stray_monitors){on_request, standby});
 	timer_set(standby->timer, span_ms(STAGGER_MS));
 	standby_update(standby);
+	/* The owed stops are registered before any role can start. */
+	for (unsigned i = 0; i < standby->count; i++)
+		if (view_of(&standby->subjects[i]).owes_stop)
+			observe_footprint(&standby->subjects[i]);
 	check_for_unfencing(standby, false);
 	return platform_boot(&standby->context.boot, error);
 }

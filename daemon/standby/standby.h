@@ -4,7 +4,8 @@
  *
  * Monitors tell the reconciler whether such a resource runs here, starting as soon as a release has
  * stopped it. What the reconciler does about a stray (proto/resource/stray.c) is reported through
- * strays.h.
+ * strays.h. A resource whose footprint (resource/footprint.h) has a running container, or that
+ * owes a stop since the host went down, is a stray whatever its monitor says.
  *
  * If a unit or agent is missing, the node is not ready, so no planned move stops the role in vain.
  * This never affects an owner, and never keeps a role down: the last remaining node may always try

@@ -217,7 +217,8 @@ uint8_t instance_recent_restarts(const struct instance *instance, struct instant
 
 bool instance_is_spared_stray(const struct instances *table, const struct instance *instance)
 {
-	return table->is_drained && instance->stray.spared_until.ns != INSTANT_PAST.ns;
+	return table->is_drained && !instance->stray.is_left &&
+	       instance->stray.spared_until.ns != INSTANT_PAST.ns;
 }
 
 /* A drained node spares a stray only until the stray's role comes to the node. */
@@ -225,6 +226,7 @@ bool instance_is_pending_stray(const struct instances *table, const struct insta
 {
 	if (instance->now.state != INSTANCE_DOWN)
 		return instance->stray.state != STRAY_NONE;
-	return instance->stray.state == STRAY_FOUND && !instance->is.leaves_strays &&
+	return instance->stray.state == STRAY_FOUND &&
+	       (!instance->is.leaves_strays || instance->stray.is_left) &&
 	       (!instance_is_spared_stray(table, instance) || !instance->stray.is_on);
 }

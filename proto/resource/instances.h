@@ -110,6 +110,7 @@ struct stray_watch {
 	enum stray_state state;
 	enum stray_outcome outcome; /* how the last stray ended */
 	uint32_t count;             /* how often the instance has become a stray */
+	bool is_left;               /* The last stray was reported as FINDING_LEFT. */
 	uint32_t attempts;          /* how many stops the last stray has had */
 	struct instant stop_at;     /* the earliest time for the stray's next stop */
 	/* A drained node spares the stray until this time; INSTANT_PAST afterwards. */

@@ -29,6 +29,9 @@ enum monitor_finding {
 	FINDING_DOUBTFUL, /* a unit's stop has failed; see STRAY_DOUBTFUL */
 	FINDING_STARTING,
 	FINDING_UP,
+	/* What this node itself has started may still run. Neither a drain nor `stray = report`
+	 * delays its stop, since those are there for what an operator or a package starts. */
+	FINDING_LEFT,
 };
 
 /* The inputs of the reconciler. Each comment names the fields of struct reconcile_input that the

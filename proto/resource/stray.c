@@ -62,6 +62,7 @@ static void open_stray(struct reconciler *step, struct instance *instance)
 	instance->stray.state = STRAY_FOUND;
 	instance->stray.count++;
 	instance->stray.attempts = 0;
+	instance->stray.is_left = false;
 	instance->stray.stop_at = instant_plus(step->now, span_ms(STARTING_MS));
 	instance->stray.spared_until = instant_plus(step->now, span_ms(DRAINED_MS));
 	for (uint16_t i = 0; i < step->table->count; i++)
@@ -119,7 +120,8 @@ void stray_observe(struct reconciler *step, struct instance *instance, enum moni
 	} else if (finding != FINDING_UNKNOWN) {
 		if (stray->state == STRAY_NONE || is_doubtful(instance))
 			open_stray(step, instance);
-		if (finding == FINDING_UP && stray->state == STRAY_FOUND)
+		stray->is_left |= finding == FINDING_LEFT;
+		if (finding != FINDING_STARTING && stray->state == STRAY_FOUND)
 			stray->stop_at = step->now;
 	}
 }

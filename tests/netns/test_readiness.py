@@ -463,7 +463,13 @@ def test_a_file_that_an_earlier_resource_may_bring_counts_only_when_it_vanishes(
     cluster = needing_files(
         make,
         tmp_path,
-        disk={"type": "script", "start": "/bin/true", "stop": "/bin/true", "user": "root"},
+        disk={
+            "type": "script",
+            "start": "/bin/true",
+            "stop": "/bin/true",
+            "status": "/bin/true",
+            "user": "root",
+        },
     )
     restore = hide(cluster, "beta", "app")
     cluster.boot()

@@ -219,6 +219,7 @@ static const struct verb {
     {"unwatch", for_instances, {.kind = INPUT_WATCH}},
     {"seen-up", for_instances, {.kind = INPUT_FINDING, .finding = FINDING_UP}},
     {"seen-starting", for_instances, {.kind = INPUT_FINDING, .finding = FINDING_STARTING}},
+    {"seen-left", for_instances, {.kind = INPUT_FINDING, .finding = FINDING_LEFT}},
     {"seen-down", for_instances, {.kind = INPUT_FINDING, .finding = FINDING_DOWN}},
     {"seen-doubtful", for_instances, {.kind = INPUT_FINDING, .finding = FINDING_DOUBTFUL}},
     {"seen-unknown", for_instances, {.kind = INPUT_FINDING, .finding = FINDING_UNKNOWN}},

@@ -59,6 +59,7 @@ OWN_MACHINES = (
     "test_debian_units.py",
     "test_unit_timeouts.py",
     "test_container.py",
+    "test_engine.py",
     "test_release.py",
     "test_first_start.py",
     "test_sandbox.py",

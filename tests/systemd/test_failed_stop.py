@@ -35,6 +35,8 @@ UNITS = {
     "client": "ExecStartPre=/usr/local/bin/work start %N\nExecStart=/bin/sleep infinity\n"
     "ExecReload=/usr/local/bin/work reload %N\n" + STOP,
 }
+#: The start of this unit leaves nothing that the daemon could watch.
+PROBES = {"guest": {"probe": "exec /bin/true"}}
 
 
 class Guests(Beacons, UnitCluster):
@@ -106,7 +108,12 @@ def shared_guests(product):
                 Role(
                     unit,
                     resources={
-                        f"{unit}-unit": {"type": "service", "unit": unit, "restart_grace": "1s"}
+                        f"{unit}-unit": {
+                            "type": "service",
+                            "unit": unit,
+                            "restart_grace": "1s",
+                            **PROBES.get(unit, {}),
+                        }
                     },
                 )
                 for unit in UNITS

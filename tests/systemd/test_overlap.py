@@ -19,7 +19,13 @@ TimeoutStopSec=9
 """
 RESOURCES = {
     "guest": {"type": "service", "unit": "guest"},
-    "disk": {"type": "script", "start": "/bin/true", "stop": "/bin/true", "stop_timeout": "2s"},
+    "disk": {
+        "type": "script",
+        "start": "/bin/true",
+        "stop": "/bin/true",
+        "status": "/bin/true",
+        "stop_timeout": "2s",
+    },
 }
 FENCES = "[fence alpha]\nagent = /bin/true\n[fence beta]\nagent = /bin/true\n"
 

@@ -46,7 +46,9 @@ static void check_stop(struct check *check, const struct config_resource *resour
 	if (resource->status.word_count == 0)
 		check_warning(check, row,
 		              "the resource has no status command, so only a stop command that "
-		              "exits with 0 proves that it is down");
+		              "exits with 0 proves that it is down, and only what its start leaves "
+		              "running is watched: add `status = COMMAND` to [resource %s]",
+		              resource->name);
 	else if (is_quiet_status(&resource->status))
 		check_warning(check, row,
 		              "with --quiet, a systemd unit that is still stopping seems to be "

@@ -12,6 +12,7 @@
 #include "config/config.h"
 #include "config/overlap.h"
 #include "config/print.h"
+#include "config/probe.h"
 #include "config/resource_type.h"
 #include "config/role.h"
 #include "config/service.h"
@@ -597,6 +598,20 @@ static void check_stoppable(const struct unit *unit)
 		    name);
 }
 
+/* The daemon finds out at each start whether anything is left to watch, and `status` says so. */
+static void check_watch(const struct unit *unit, const struct service *service)
+{
+	const struct config *config = unit->check->config;
+	const uint8_t index = (uint8_t)(unit->resource - config->resources);
+
+	if (service->remains && !unit->check->is_periodic &&
+	    (probe_next(config, index, NULL) == NULL || probe_is_of_node(unit->resource)))
+		check_warning(unit->check, check_name(unit->resource->name, "probe").text,
+		              "%s stays active without a process, so only what its start leaves "
+		              "running is watched: add `probe = exec COMMAND` to [resource %s]",
+		              unit->title.text, unit->resource->name);
+}
+
 static void judge_unit(void *context, const struct service *service)
 {
 	const struct unit *unit = context;
@@ -615,6 +630,7 @@ static void judge_unit(void *context, const struct service *service)
 	check_shutdown(unit);
 	check_parameters(unit);
 	check_stoppable(unit);
+	check_watch(unit, service);
 	if (service->skips_stop && unit->resource->kill_suffices != KILL_SUFFICES &&
 	    !unit->resource->everywhere && !unit->check->is_periodic)
 		check_warning(

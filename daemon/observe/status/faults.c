@@ -67,6 +67,26 @@ static void add_repairs(cJSON *risks, const struct config_resource *config,
 	              address_string(&config->address).text, text);
 }
 
+/* Reports a resource that was up when this host went down, until its stop has run. */
+static void add_owed_stop(cJSON *problems, const struct status_sources *from, uint8_t index)
+{
+	const struct setup *setup = &from->config->setup;
+	const struct stray_view view = runner_stray(from->runner, index);
+	const char *name = from->config->resources[index].name;
+	const char *node = setup->members[setup->self].name;
+
+	if (view.owes_stop && view.problem[0] == '\0')
+		json_sentence(problems,
+		              "%s may still run on %s, which went down with it: stopping it", name,
+		              node);
+	else if (view.owes_stop)
+		json_sentence(problems,
+		              "%s may still run on %s, which went down with it; if not, run "
+		              "`failoverd clear %s %s`: %s",
+		              name, node, setup->roles[from->strays->of[index].role].name, node,
+		              view.problem);
+}
+
 static void add_resource(const struct status_health *health, const struct status_sources *from,
                          uint8_t index, struct instant now)
 {
@@ -75,6 +95,7 @@ static void add_resource(const struct status_health *health, const struct status
 	struct resource_view view;
 
 	runner_view(from->runner, index, &view);
+	add_owed_stop(health->problems, from, index);
 	if (view.unmonitored[0] != '\0')
 		json_sentence(health->risks, "resource %s is not monitored: %s", config->name,
 		              view.unmonitored);

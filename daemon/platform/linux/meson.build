@@ -15,6 +15,7 @@ platform_sources = files(
   'connections.c',
   'conntrack.c',
   'console.c',
+  'containers.c',
   'descendants.c',
   'discard.c',
   'dns_client.c',

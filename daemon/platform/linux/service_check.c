@@ -215,6 +215,7 @@ static void take_stop_line(const char *line, struct block *block)
 	block->remains |= strcmp(line, "RemainAfterExit=yes") == 0;
 	block->forks |= strcmp(line, "Type=forking") == 0;
 	block->kills_mixed |= strcmp(line, "KillMode=mixed") == 0;
+	block->service.remains = block->remains;
 	/* A classic daemon does not need its stop command; see systemd_unit.c. */
 	block->service.skips_stop = block->has_stop && !block->has_stop_post && !block->remains &&
 	                            !(block->forks && block->kills_mixed);

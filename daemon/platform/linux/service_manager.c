@@ -522,13 +522,16 @@ enum code service_order(struct service_manager *manager, enum service_order orde
 	static const char *const methods[] = {
 	    [ORDER_START] = "StartUnit", [ORDER_STOP] = "StopUnit", [ORDER_RELOAD] = "ReloadUnit"};
 	/* A reload must not cancel a stop job that is queued. */
+	const bool is_transient = order == ORDER_STOP_COMMANDS || order == ORDER_SWEEP;
 	int result =
-	    order == ORDER_STOP_COMMANDS
+	    is_transient
 		? unit_stop_request(&manager->api, manager->bus, manager->unit, manager->properties,
-	                            &refusal, &reply)
+	                            order == ORDER_SWEEP, &refusal, &reply)
 		: manager->api.call_method(manager->bus, SYSTEMD, MANAGER_PATH, MANAGER,
 	                                   methods[order], &refusal, &reply, "ss", manager->unit,
 	                                   order == ORDER_RELOAD ? "fail" : "replace");
+	if (is_transient && result == -ENODATA)
+		return CODE_OK;
 	if (result >= 0)
 		result = manager->api.message_read(reply, "o", &job);
 	free(manager->job);
@@ -544,7 +547,7 @@ enum code service_order(struct service_manager *manager, enum service_order orde
 		code = wait_for_job(manager, order, error);
 	if (code == CODE_OK && order == ORDER_RELOAD && !manager->is_job_done)
 		return error_set(error, CODE_SYSTEM, "see `journalctl -u %s`", manager->unit);
-	if (code == CODE_OK && order == ORDER_STOP_COMMANDS && !manager->is_job_done)
+	if (code == CODE_OK && is_transient && !manager->is_job_done)
 		return error_set(error, CODE_INVALID, "the unit's ExecStop= failed");
 	return code;
 }

@@ -14,6 +14,7 @@ platform_sources = files(
   'connections.c',
   'conntrack.c',
   'console.c',
+  'containers.c',
   'crypt32.c',
   'directory_check.c',
   'dns_api.c',

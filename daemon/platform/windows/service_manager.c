@@ -362,7 +362,7 @@ enum code service_order(struct service_manager *manager, enum service_order orde
 		return error_set(error, CODE_UNSUPPORTED, "%s: Windows services cannot be reloaded",
 		                 manager->unit);
 	/* A Windows service has neither a failed state nor stop commands. */
-	if (order == ORDER_RESET || order == ORDER_STOP_COMMANDS)
+	if (order == ORDER_RESET || order == ORDER_STOP_COMMANDS || order == ORDER_SWEEP)
 		return CODE_OK;
 	if (iis_is_unit(manager->unit))
 		return iis_order(manager->manager, manager->unit, order == ORDER_START, error);

@@ -41,10 +41,11 @@ static void do_start(struct runner *runner, const struct reconcile_action *actio
 	runner_assign(runner, resource, action->role);
 	if (instance_was_up(instance) || instance->now.failure != FAILURE_NONE)
 		resource->reason.word = "restart";
+	oversight_start(runner->oversight, resource);
 	resource->ops->start(resource);
 }
 
-/* Sets the environment of the stop command. An orphan keeps its recorded epoch. */
+/* Prepares a stop, and sets the environment of its command. An orphan keeps its recorded epoch. */
 static struct resource *explain_stop(struct runner *runner, const struct reconcile_action *action)
 {
 	const struct instance *instance = instance_at(runner, action->instance);
@@ -66,6 +67,7 @@ static struct resource *explain_stop(struct runner *runner, const struct reconci
 	} else {
 		resource->reason.word = instance_has_failed(instance) ? "failed" : "restart";
 	}
+	oversight_stop(runner->oversight, resource);
 	return resource;
 }
 
@@ -353,6 +355,7 @@ static void on_report(struct resource *resource, enum kind_report report)
 		                   instance_of(resource)->roles & runner_roles_served(runner));
 	if (report == REPORT_DOWN)
 		resource->proven_at = INSTANT_NEVER;
+	oversight_report(runner->oversight, resource, report);
 	if (resource->stop_mode == STOP_STRAY) {
 		resource->stop_mode = STOP_RECORDED;
 		kind = resource->stray_problem[0] != '\0' ? INPUT_FAILED : INPUT_DOWN;

@@ -200,6 +200,9 @@ static void view_instance(const struct runner *runner, uint16_t index, struct re
 	view->is_gated = resource->is_gated && view->state == RESOURCE_UP;
 	view_verification(resource, view);
 	view_monitors(resource, view);
+	if (view->unmonitored[0] == '\0')
+		(void)snprintf(view->unmonitored, sizeof view->unmonitored, "%s",
+		               oversight_doubt(runner->oversight, resource));
 	view_maintenance(runner, index, view);
 	view_action(runner, index, view);
 }
@@ -265,12 +268,18 @@ bool runner_has_orphan(const struct runner *runner, uint8_t resource)
 struct stray_view runner_stray(const struct runner *runner, uint8_t resource)
 {
 	const struct instance *instance = instance_at(runner, resource);
+	const struct footprint *footprint =
+	    runner->resources[resource] != NULL
+		? oversight_footprint(runner->oversight, runner->resources[resource]->config->name)
+		: NULL;
 	return (struct stray_view){
 	    .watch = &instance->stray,
 	    .is_pending = instance_is_pending_stray(&runner->table.instances, instance),
 	    .is_stopping =
 		instance->stray.state != STRAY_NONE && instance->now.state != INSTANCE_DOWN,
 	    .is_released = role_at(runner, instance->role)->phase == LOCAL_STOPPING,
+	    .owes_stop = footprint != NULL && footprint->owes_stop,
+	    .has_container = oversight_sees_container(footprint),
 	    .stop_timeout = instance->is.stop_timeout,
 	    .problem = runner->resources[resource] != NULL
 	                   ? runner->resources[resource]->stray_problem

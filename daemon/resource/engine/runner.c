@@ -145,8 +145,13 @@ void runner_watch(struct runner *runner, uint8_t resource, bool is_on, uint64_t 
 
 void runner_observe(struct runner *runner, uint8_t resource, enum monitor_finding finding)
 {
-	runner_step(runner, (struct reconcile_input){
-				.kind = INPUT_FINDING, .instance = resource, .finding = finding});
+	const struct reconcile_input input = {
+	    .kind = INPUT_FINDING, .instance = resource, .finding = finding};
+	/* After a boot these come for several resources at once, whose stops have an order. */
+	if (finding == FINDING_LEFT)
+		runner_step_soon(runner, input);
+	else
+		runner_step(runner, input);
 }
 
 void runner_drain(struct runner *runner, bool is_drained)
@@ -171,6 +176,8 @@ void runner_clear(struct runner *runner, uint8_t role)
 		                        : instance->role == role || instance->is.is_everywhere;
 		if (is_own && resource->may_run && resource->ops->clear != NULL)
 			resource->ops->clear(resource);
+		if (is_own)
+			oversight_clear(runner->oversight, resource);
 	}
 	runner_step(runner, (struct reconcile_input){.kind = INPUT_CLEAR, .role = role});
 }
@@ -250,6 +257,7 @@ void runner_command(struct runner *runner, uint8_t r, uint64_t name, bool reload
 	} else {
 		log_write(runner->context.log, LEVEL_INFO, "resource %s: reloading on request",
 		          resource->config->name);
+		oversight_reload(runner->oversight, resource);
 		resource->ops->reload(resource, (struct reload_answer){answer, role});
 	}
 }
@@ -438,6 +446,8 @@ enum code runner_adopt(struct runner *runner, const uint64_t *epochs, struct err
 	for (uint8_t i = 0; code == CODE_OK && i < config->resource_count; i++)
 		code = adopt_configured(runner, &records, i, error);
 	records_clear(&records);
+	if (code == CODE_OK)
+		oversight_adopt(runner->oversight);
 	runner->is_busy = code != CODE_OK;
 	runner_step_soon(runner, (struct reconcile_input){.kind = INPUT_TIME});
 	return code;
@@ -483,6 +493,8 @@ static enum code open_site(struct runner *runner, const struct runner_settings *
 	if (code == CODE_OK)
 		code =
 		    pending_hooks_open(&runner->pending_hooks, context, settings->state_dir, error);
+	if (code == CODE_OK)
+		code = oversight_open(&runner->oversight, runner, settings->state_dir, error);
 	if (code == CODE_OK)
 		code = network_open(&context->network, error);
 	if (code != CODE_OK)
@@ -589,6 +601,8 @@ void runner_close(struct runner *runner, void (*closed)(void *context), void *co
 	stale_flows_close(runner->flows);
 	vip_abandon_teardowns(&runner->teardowns);
 	pending_hooks_close(runner->pending_hooks);
+	oversight_close(runner->oversight);
+	runner->oversight = NULL;
 	network_listener_close(runner->listener);
 	uv_close((uv_handle_t *)&runner->idle, on_closed);
 }

@@ -151,6 +151,9 @@ struct stray_view {
 	bool is_pending;  /* the stray's first stop is still to come, or a stop is in progress */
 	bool is_stopping; /* a stop of the stray is in progress */
 	bool is_released; /* an orderly release of the resource's role is in progress */
+	/* The resource may have been up when this host went down, and was not stopped since. */
+	bool owes_stop;
+	bool has_container; /* a container that the resource may have started is running */
 	struct span stop_timeout;
 	const char *problem; /* why the last stop failed; "" if it did not fail */
 };

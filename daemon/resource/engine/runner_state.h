@@ -9,6 +9,7 @@
 #include "daemon/base/timer.h"
 #include "daemon/resource/engine/history.h"
 #include "daemon/resource/engine/hook.h"
+#include "daemon/resource/engine/oversight.h"
 #include "daemon/resource/engine/runner.h"
 
 enum { WHY_BYTES = DETAIL_BYTES + NAME_BYTES + 16 };
@@ -69,7 +70,8 @@ struct runner {
 	struct user self;
 	struct teardowns teardowns;
 	struct pending_hooks
-	    *pending_hooks; /* the pending hooks; owned; NULL if no role has a hook */
+	    *pending_hooks;          /* the pending hooks; owned; NULL if no role has a hook */
+	struct oversight *oversight; /* owned; NULL if no resource has a footprint */
 	struct network_listener *listener; /* owned */
 	struct stale_flows *flows;         /* owned */
 	struct timer *alarm;               /* owned */

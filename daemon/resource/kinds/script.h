@@ -52,6 +52,8 @@ struct script {
 	/* `stop` was run by an earlier worker; it may finish, and is then run again */
 	bool is_stop_adopted;
 	bool is_forced;
+	/* the unit may have left work although it is inactive; see service_sweep.h */
+	bool is_sweeping;
 	/* the last `status` timed out and was killed, so its result is ignored */
 	bool is_status_late;
 	bool is_observed; /* the resource has failed, and `status` only watches for its recovery */
@@ -89,6 +91,8 @@ static inline const struct dialect *dialect_of(const struct script *script)
 	return script->resource->ops->dialect;
 }
 
+/* Returns whether the unit has processes or, without one, a successful `start` has left some. */
+bool script_has_processes(const struct resource *resource);
 /* Initialises the stop state of a zeroed script. */
 void script_stop_init(struct script *script);
 /* Begins to stop the script, from any phase. Running commands are killed first, so that `stop` runs

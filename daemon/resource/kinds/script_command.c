@@ -48,6 +48,12 @@ enum script_verdict script_verdict(bool exited, int number, const char *last_lin
 	return STATUS_NOT_RUNNING;
 }
 
+bool script_is_constant(const struct command *status)
+{
+	return status->word_count == 0 || strcmp(status->words, "/bin/true") == 0 ||
+	       strcmp(status->words, "/usr/bin/true") == 0;
+}
+
 static_assert((int)CONFIG_UNIT_BYTES == (int)CHILD_GROUP_BYTES, "a record has room for a unit");
 
 static const char *const names[COMMANDS] = {

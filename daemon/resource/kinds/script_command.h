@@ -26,6 +26,9 @@ enum script_verdict {
  */
 enum script_verdict script_verdict(bool exited, int number, const char *last_line);
 
+/* Returns whether a `status` command is missing, or always succeeds. */
+bool script_is_constant(const struct command *status);
+
 enum script_action { COMMAND_START, COMMAND_STATUS, COMMAND_STOP };
 enum { COMMANDS = COMMAND_STOP + 1 };
 

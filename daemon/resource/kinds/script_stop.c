@@ -17,7 +17,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/command.h"
 #include "config/print.h"
+#include "daemon/platform/service_manager.h"
 #include "daemon/resource/tracking.h"
 #include "proto/base/backoff.h"
 
@@ -39,6 +41,12 @@ static bool has_processes(const struct script *script)
 {
 	const struct task *start = script->commands[COMMAND_START].task;
 	return script->start_ended && start != NULL && !task_is_gone(start);
+}
+
+bool script_has_processes(const struct resource *resource)
+{
+	const char *unit = resource->config->unit;
+	return unit[0] != '\0' ? !service_is_empty(unit) : has_processes(resource->kind);
 }
 
 static bool may_spare(const struct script *script)
@@ -67,10 +75,15 @@ static enum code run_stop(struct script *script, struct error *error)
 {
 	struct script_task *stop = &script->commands[COMMAND_STOP];
 	struct command instead;
-	if (!script->resource->is_stop_final)
+	if (script->resource->is_stop_final) {
+		dialect_of(script)->final_stop(script->resource->config,
+		                               script->clearance == CLEAR_CHECKING, &instead);
+	} else if (script->is_sweeping) {
+		command_begin_self(&instead, "unit", "sweep");
+		command_add(&instead, script->resource->config->unit);
+	} else {
 		return script_task_run(stop, error);
-	dialect_of(script)->final_stop(script->resource->config,
-	                               script->clearance == CLEAR_CHECKING, &instead);
+	}
 	stop->instead = &instead;
 	const enum code code = script_task_run(stop, error);
 	stop->instead = NULL;
