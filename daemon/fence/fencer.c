@@ -15,6 +15,7 @@
 #include "config/fence.h"
 #include "config/text.h"
 #include "daemon/io/log.h"
+#include "daemon/io/writer.h"
 #include "daemon/platform/platform.h"
 
 struct run {
@@ -345,7 +346,9 @@ static void answered(struct fencer *fencer, uint8_t member, const struct fence_r
 		log_write(fencer->settings.log, LEVEL_WARNING,
 		          "fence %s: no power status after %" PRId64 " ms: %s", result->node,
 		          result->took.ns / 1000000, result->text);
-	report_power(fencer, member, result->is_off ? POWER_OFF : otherwise);
+	/* The member forgets at a restart that the agent has lied, and would end a lease early. */
+	report_power(fencer, member,
+	             result->is_off && !fencer->runs[member].is_disproved ? POWER_OFF : otherwise);
 }
 
 static void ended(void *context, const struct fence_result *result)
@@ -390,6 +393,56 @@ static void report_failures(uv_timer_t *timer)
 	}
 }
 
+/* --- the file `fence-disproved`: the name of a node on each line */
+
+static void encode_disproved(void *context, struct buffer *content)
+{
+	const struct fencer *fencer = context;
+	const struct setup *setup = &fencer->settings.config->setup;
+
+	for (uint8_t i = 0; i < setup->member_count; i++)
+		if (fencer->runs[i].is_disproved)
+			buffer_add(content, "%s\n", setup->members[i].name);
+}
+
+static enum code load_disproved(struct fencer *fencer, struct error *error)
+{
+	const struct fencer_settings *settings = &fencer->settings;
+	const struct writer_settings file = {
+	    .loop = settings->loop,
+	    .log = settings->log,
+	    .topic = "fence",
+	    .consequence = "after a restart, this member may forget that a fence agent has lied",
+	    .context = fencer,
+	    .encode = encode_disproved};
+
+	if (writer_open(&fencer->writer, settings->state_dir, "fence-disproved", &file, error) !=
+	    CODE_OK)
+		return error->code;
+	char *text = writer_load(fencer->writer, MEMBERS_MAX * NAME_BYTES, NULL);
+
+	if (text == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	for (char *line = text, *end; (end = strchr(line, '\n')) != NULL; line = end + 1) {
+		*end = '\0';
+		const uint8_t member = setup_member_of(&settings->config->setup, name_id(line));
+
+		if (member != NO_MEMBER)
+			fencer->runs[member].is_disproved = true;
+	}
+	free(text);
+	return CODE_OK;
+}
+
+void fencer_set_disproved(struct fencer *fencer, uint8_t member, bool is_disproved)
+{
+	if (fencer->runs[member].is_disproved == is_disproved)
+		return;
+	fencer->runs[member].is_disproved = is_disproved;
+	if (fencer->writer != NULL)
+		writer_save(fencer->writer);
+}
+
 enum code fencer_open(struct fencer *fencer, const struct fencer_settings *settings,
                       struct error *error)
 {
@@ -402,13 +455,15 @@ enum code fencer_open(struct fencer *fencer, const struct fencer_settings *setti
 	(void)uv_timer_init(settings->loop, &fencer->report_timer);
 	fencer->report_timer.data = fencer;
 	fencer->is_open = true;
-	return CODE_OK;
+	return load_disproved(fencer, error);
 }
 
 void fencer_close(struct fencer *fencer)
 {
 	fence_close(fencer->fence);
 	fencer->fence = NULL;
+	writer_close(fencer->writer);
+	fencer->writer = NULL;
 	if (fencer->is_open)
 		uv_close((uv_handle_t *)&fencer->report_timer, NULL);
 	fencer->is_open = false;

@@ -81,11 +81,13 @@ void fence_remember(struct fence *fence, const struct config_fence *section,
 struct span fence_limit(const struct config *config, uint8_t index);
 
 struct log;
+struct writer;
 
 struct fencer_settings {
 	const struct config *config; /* borrowed until fencer_close, as are `log` and `loop` */
 	struct log *log;
 	uv_loop_t *loop;
+	const char *state_dir;
 	void *context;
 	/* Reports the end of a fencing run, and whether the agents confirm that the node is off.
 	 * Called from the event loop, outside of a step of the member. */
@@ -107,7 +109,8 @@ struct fencer_run {
 	bool is_off;
 	/* the last successful run cut the node off from its storage and left it running */
 	bool is_cut_off;
-	/* the node was heard running after a confirmed power-off; `clear` resets this */
+	/* The node was heard running after a confirmed power-off. Until `clear`, even across a
+	 * reboot, no status query about it counts as "off". */
 	bool is_disproved;
 	struct instant ended;
 	struct span took;
@@ -116,12 +119,14 @@ struct fencer_run {
 
 struct fencer {
 	struct fencer_settings settings;
-	struct fence *fence; /* owned */
+	struct fence *fence;   /* owned */
+	struct writer *writer; /* owned; stores which nodes have `is_disproved` */
 	uv_timer_t report_timer;
 	bool is_open;
 	struct fencer_run runs[MEMBERS_MAX];
 };
 
+/* Blocks while reading the state directory. */
 enum code fencer_open(struct fencer *fencer, const struct fencer_settings *settings,
                       struct error *error);
 /* Kills running agents. Does nothing if the fencer is not open. */
@@ -130,5 +135,7 @@ void fencer_close(struct fencer *fencer);
 /* Carry out the member's effects EFFECT_FENCE and EFFECT_FENCE_CANCEL. */
 void fencer_start(struct fencer *fencer, const struct effect *effect);
 void fencer_cancel(struct fencer *fencer, uint8_t member);
+/* Records whether the node's agent is known to have reported a running node as off. */
+void fencer_set_disproved(struct fencer *fencer, uint8_t member, bool is_disproved);
 /* Carries out the member's EFFECT_STATUS: starts a query of a node's power status. */
 void fencer_ask(struct fencer *fencer, const struct effect *effect);

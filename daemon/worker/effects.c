@@ -198,7 +198,7 @@ static void apply_decision(struct daemon *daemon, const struct effect *effect)
 	    effect->as.decision.kind == DECISION_ARMED)
 		suspension_note(&daemon->suspension, &daemon->member.disarm.said);
 	if (effect->as.decision.kind == DECISION_NOT_OFF)
-		daemon->fencer.runs[effect->as.decision.peer].is_disproved = true;
+		fencer_set_disproved(&daemon->fencer, effect->as.decision.peer, true);
 	if (is_fabric)
 		(void)snprintf(text, sizeof text,
 		               "%s fenced, cut off from its storage: the votes promised to it can "
@@ -267,7 +267,7 @@ static void apply_clear(struct daemon *daemon, const struct effect *effect)
 	runner_clear(daemon->runner, effect->as.resources.role);
 	states_retry(daemon->states, effect->as.resources.role);
 	for (uint8_t i = 0; i < daemon->config.setup.member_count; i++)
-		daemon->fencer.runs[i].is_disproved = false;
+		fencer_set_disproved(&daemon->fencer, i, false);
 }
 
 static const struct applier {

@@ -377,6 +377,7 @@ enum code events_open_fencer(struct daemon *daemon, struct error *error)
 	    .config = &daemon->config,
 	    .log = daemon->log,
 	    .loop = &daemon->loop,
+	    .state_dir = daemon->state_dir,
 	    .context = daemon,
 	    .ended = fenced,
 	    .answered = power_known,

@@ -3,6 +3,7 @@
 which is the hand at the plug."""
 
 import pathlib
+import signal
 
 import pytest
 
@@ -256,5 +257,16 @@ def test_an_agent_that_lies_is_found_out(plugs):
     lab.cluster.wait_for(lambda: is_shown("w1"), "another member shows the fault")
     lab.cluster.must("beta", "reload")
     assert is_shown("beta")
+
+    def reboot():
+        lab.cluster.end_daemon("beta", signal.SIGTERM)
+        lab.cluster.power_off("beta")
+        lab.cluster.power_on("beta")
+        lab.cluster.settle()
+
+    reboot()
+    assert is_shown("beta")
     lab.cluster.must("w1", "clear", "web", "beta")
     lab.cluster.wait_for(lambda: not is_shown("beta"), "the report ends")
+    reboot()
+    assert not is_shown("beta")
