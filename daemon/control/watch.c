@@ -191,6 +191,12 @@ static void on_poll(uv_timer_t *timer)
 	cJSON_free(text);
 }
 
+void watchers_flush(struct watchers *watchers)
+{
+	if (watchers->count > 0)
+		on_poll(&watchers->recheck_timer);
+}
+
 void watchers_open(struct watchers *watchers, const struct watchers_settings *settings)
 {
 	*watchers = (struct watchers){.settings = *settings};

@@ -99,6 +99,8 @@ void watchers_open(struct watchers *watchers, const struct watchers_settings *se
 /* Subscribes `client`, which may be a watcher already, and sends it the status. Refuses if there
  * are too many watchers. */
 void watchers_add(struct watchers *watchers, struct control_client *client);
+/* Sends a changed status now, instead of at the next poll. */
+void watchers_flush(struct watchers *watchers);
 /* Removes the client's subscription, so that the client is no longer used. */
 void watchers_forget(struct watchers *watchers, const struct control_client *client);
 /* Call this after the last client has gone. The memory of `watchers` must remain valid until the

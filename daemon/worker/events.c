@@ -599,6 +599,8 @@ static void released(void *context, uint8_t role, uint64_t epoch)
 
 	if (daemon->roles[role].epoch == epoch)
 		daemon->roles[role].active = daemon->roles[role].is_up = false;
+	/* A load balancer's check must fail here before it can pass on the next owner. */
+	watchers_flush(&daemon->dispatcher.watchers);
 	resources_step(daemon, EVENT_RELEASED, role, epoch);
 }
 

@@ -20,7 +20,7 @@ from test_everywhere import Farm
 from test_replicated import Pair
 from lab import paths
 from lab.chromium import PROGRAM, browse
-from lab.loopback import DONE, LEASE_MS, USER, background, free_port, until
+from lab.loopback import DONE, LEASE_MS, PATIENCE, USER, background, free_port, until
 from lab.manual import Manual
 
 WEB = str(paths.BUILD / "daemon/tools/web/failoverd-web")
@@ -241,6 +241,24 @@ def test_only_the_owner_takes_the_traffic_of_a_role(webs):
     assert webs[0].get("/role/../../etc/passwd")[0] == 404
     assert webs[0].get("/role/web", "POST")[0] == 405
     assert webs[0].get("/healthz", "HEAD") == (200, "")
+
+
+def test_the_old_owner_fails_the_check_before_the_new_one_passes_it(cluster):
+    cluster.start().owned("alpha").all_ready()
+    webs = {node.name: Web(node) for node in cluster.nodes}
+    try:
+        for old, new in 6 * [("alpha", "beta"), ("beta", "alpha")]:
+            until(lambda o=old: webs[o].get("/role/web")[0] == 200, "the owner passes")
+            cluster.settle().all_ready()
+            with background([paths.FAILOVERD, "move", "web", new, *cluster.w1.options("run-dir")]):
+                end = time.monotonic() + PATIENCE
+                while webs[new].get("/role/web")[0] != 200:
+                    assert time.monotonic() < end, "the role does not move"
+                assert webs[old].get("/role/web")[0] == 503
+    finally:
+        for web in webs.values():
+            web.process.terminate()
+            web.process.communicate()
 
 
 @contextlib.contextmanager
