@@ -596,12 +596,15 @@ static void dropped(void *context, uint8_t role, uint64_t epoch)
 static void released(void *context, uint8_t role, uint64_t epoch)
 {
 	struct daemon *daemon = context;
+	const bool may_wait = daemon->roles[role].is_up && daemon->shutdown.stage == LEAVE_NOT &&
+	                      !runner_was_forced(daemon->runner, role);
 
 	if (daemon->roles[role].epoch == epoch)
 		daemon->roles[role].active = daemon->roles[role].is_up = false;
 	/* A load balancer's check must fail here before it can pass on the next owner. */
 	watchers_flush(&daemon->dispatcher.watchers);
-	resources_step(daemon, EVENT_RELEASED, role, epoch);
+	if (!states_hold_release(daemon->states, role, epoch, may_wait))
+		resources_step(daemon, EVENT_RELEASED, role, epoch);
 }
 
 static void stop_failed(void *context, uint8_t role, uint64_t epoch)

@@ -386,13 +386,24 @@ static enum code open_notifier(struct daemon *daemon, struct error *error)
 	return notifier_open(&daemon->notifier, &settings, error);
 }
 
+static void end_release(void *context, uint8_t role, uint64_t epoch)
+{
+	struct event event = {.kind = EVENT_RELEASED};
+
+	event.as.resources.role = role;
+	event.as.resources.epoch = epoch;
+	events_step(context, event);
+}
+
 static enum code open_states(struct daemon *daemon, struct error *error)
 {
 	const struct states_settings settings = {.loop = &daemon->loop,
 	                                         .config = &daemon->config,
 	                                         .roles = daemon->roles,
 	                                         .log = daemon->log,
-	                                         .handover = daemon->handover};
+	                                         .handover = daemon->handover,
+	                                         .context = daemon,
+	                                         .released = end_release};
 
 	return states_open(&daemon->states, &settings, error);
 }

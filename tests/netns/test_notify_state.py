@@ -2,6 +2,7 @@
 """The command that follows the state of each node in a role."""
 
 import signal
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
@@ -74,7 +75,20 @@ def test_each_node_is_told_each_of_its_states_once(scene):
     assert not (scene.place / "w1").exists()
 
 
-def test_a_command_that_hangs_delays_no_move_and_loses_no_change(scene):
+def test_a_move_waits_until_the_old_owner_has_been_told(scene):
+    (scene.place / "alpha-standby").touch()
+    with ThreadPoolExecutor() as pool:
+        move = pool.submit(scene.cluster.must, "w1", "move", "web", "beta", "--wait")
+        scene.expect("alpha", "standby")
+        try:
+            assert scene.cluster.holds_for(1, lambda: scene.told("beta") == scene.first["beta"])
+        finally:
+            (scene.place / "alpha-standby").unlink()
+        move.result()
+    scene.expect("beta", "owner")
+
+
+def test_a_command_that_hangs_blocks_no_move_and_loses_no_change(scene):
     (scene.place / "beta-owner").touch()
     for name in ("beta", "alpha", "beta"):
         scene.cluster.must("w1", "move", "web", name, "--wait")

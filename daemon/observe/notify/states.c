@@ -11,6 +11,7 @@
 
 #include "daemon/base/timer.h"
 #include "daemon/io/handover.h"
+#include "daemon/platform/platform.h"
 #include "daemon/run/account.h"
 #include "daemon/run/program.h"
 #include "proto/state/event.h"
@@ -20,6 +21,8 @@ enum {
 	/* Commands are deferred by this long: starting a process takes a millisecond, which would
 	 * delay a role and the leases. */
 	RUN_AFTER_MS = 20,
+	/* The role is down while its release is held, so a command that hangs is left behind. */
+	HOLD_MS = 5000,
 	FAILURE_BYTES = PROGRAM_TEXT_BYTES + 32,
 	VARIABLES = 7,
 	VARIABLE_BYTES = 128,
@@ -43,7 +46,9 @@ struct lane {
 	unsigned count;
 	struct entry waiting[WAITING_MAX];
 	enum state running;
-	struct program *program;     /* the running command, or NULL; owned */
+	struct program *program; /* the running command, or NULL; owned */
+	uint64_t held_epoch; /* the epoch of a release that waits for the commands, or 0 */
+	struct instant held_until;
 	char failure[FAILURE_BYTES]; /* how the last finished command failed; "" if it succeeded */
 };
 
@@ -159,11 +164,27 @@ static bool waits_for_dropped(const struct lane *lane)
 	return false;
 }
 
+static void end_holds(struct states *states)
+{
+	for (struct lane *lane = states->lanes; lane < states->lanes + states->count; lane++) {
+		const uint64_t epoch = lane->held_epoch;
+		if (epoch == 0)
+			continue;
+		if (is_pending(lane) && instant_before(platform_now(), lane->held_until)) {
+			timer_set(states->timer, span_ms(RUN_AFTER_MS));
+			continue;
+		}
+		lane->held_epoch = 0;
+		states->settings.released(states->settings.context, lane->role, epoch);
+	}
+}
+
 /* Starts the next waiting command, at most one process in each turn of the loop. */
 static void on_turn(void *context)
 {
 	struct states *states = context;
 	struct error error;
+	end_holds(states);
 	for (struct lane *lane = states->lanes; lane < states->lanes + states->count; lane++) {
 		if (lane->count == 0 || lane->program != NULL || waits_for_dropped(lane))
 			continue;
@@ -219,7 +240,26 @@ void states_update(struct states *states, bool is_leaving)
 		const unsigned penalty = role->penalty != PENALTY_UNKNOWN ? role->penalty : 0;
 		if (state != lane->newest)
 			add(lane, (struct entry){state, role->epoch, penalty});
+		/* A shutdown does not count a held release among the things that it waits for. */
+		if (is_leaving)
+			lane->held_until = INSTANT_PAST;
 	}
+}
+
+bool states_hold_release(struct states *states, uint8_t role, uint64_t epoch, bool may_wait)
+{
+	if (may_wait)
+		states_update(states, false);
+	for (unsigned i = 0; states != NULL && i < states->count; i++) {
+		struct lane *lane = &states->lanes[i];
+		if (lane->role != role)
+			continue;
+		lane->held_epoch = may_wait && is_pending(lane) ? epoch : 0;
+		lane->held_until = instant_plus(platform_now(), span_ms(HOLD_MS));
+		timer_set(states->timer, span_ms(RUN_AFTER_MS));
+		return lane->held_epoch != 0;
+	}
+	return false;
 }
 
 const char *states_failure(const struct states *states, uint8_t role)

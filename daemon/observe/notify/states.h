@@ -22,6 +22,9 @@ struct states_settings {
 	const struct host_role *roles;
 	struct log *log;
 	struct handover *handover;
+	void *context;
+	/* Lets a release end that states_hold_release has held. Called from the event loop. */
+	void (*released)(void *context, uint8_t role, uint64_t epoch);
 };
 
 /* Prepares the notify_state commands, and blocks to look up their user. Leaves *states alone if no
@@ -31,6 +34,10 @@ enum code states_open(struct states **states, const struct states_settings *sett
 /* Checks the roles for changes of state and queues them. Starts no process and does not block.
  * Accepts NULL. */
 void states_update(struct states *states, bool is_leaving);
+/* Holds the end of a role's release until its commands have run, for a few seconds at most, so that
+ * the next owner does not begin while this node still acts as the owner. Returns false, and ends
+ * an earlier hold, unless `may_wait` and a command is pending. Accepts NULL. */
+bool states_hold_release(struct states *states, uint8_t role, uint64_t epoch, bool may_wait);
 /* How the last command of the role failed, or "" if it succeeded. The text is redacted, and
  * borrowed until the loop turns. Accepts NULL. */
 const char *states_failure(const struct states *states, uint8_t role);

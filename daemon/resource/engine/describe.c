@@ -301,6 +301,11 @@ const struct maintenance *runner_maintenance(const struct runner *runner, uint8_
 	           : &none;
 }
 
+bool runner_was_forced(const struct runner *runner, uint8_t role)
+{
+	return runner->roles[role].was_forced;
+}
+
 const char *runner_missing(const struct runner *runner, uint8_t role)
 {
 	const struct local_role *local = role_at(runner, role);

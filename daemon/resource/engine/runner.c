@@ -65,6 +65,7 @@ void runner_start(struct runner *runner, uint8_t role, uint64_t epoch)
 {
 	assert(roles_have(runner->table.listed, role));
 	runner->roles[role].news &= ~(1U << NEWS_RELEASED);
+	runner->roles[role].was_forced = false;
 	runner->roles[role].service = SERVICE_STARTING;
 	runner->roles[role].proven_at = INSTANT_NEVER;
 	runner_step(runner,
@@ -77,6 +78,7 @@ void runner_release(struct runner *runner, uint8_t r, uint64_t epoch, bool force
 	struct runner_role *role = &runner->roles[r];
 	role->news &= ~(1U << NEWS_STARTED | 1U << NEWS_FAILED | 1U << NEWS_DROPPED);
 	role->release_epoch = epoch;
+	role->was_forced |= forced;
 	if (role->hook != NULL)
 		hook_release(role->hook, role->reason, forced);
 	runner_step(runner, (struct reconcile_input){.kind = forced ? INPUT_FORCE : INPUT_RELEASE,

@@ -125,6 +125,9 @@ enum code runner_adopt(struct runner *runner, const uint64_t *epochs, struct err
 void runner_release(struct runner *runner, uint8_t role, uint64_t epoch, bool forced,
                     struct span limit);
 
+/* Returns whether the role's last release was forced, so that nothing may delay its end. */
+bool runner_was_forced(const struct runner *runner, uint8_t role);
+
 /* --- strays; `resource` is an index of config->resources */
 
 enum monitor_request {

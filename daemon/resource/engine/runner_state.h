@@ -38,6 +38,7 @@ struct runner_role {
 	struct hook *hook;             /* owned; NULL if the role has no hook */
 	struct resource_reason reason; /* the reason for the last start or release */
 	uint64_t release_epoch;
+	bool was_forced; /* a release was forced since the role last started */
 	/* the time until which runner_expect has prepared the role */
 	struct instant expected_until;
 
