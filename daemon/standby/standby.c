@@ -131,7 +131,7 @@ static void observe(struct subject *subject, enum monitor_finding finding)
 
 	if (finding == FINDING_DOWN && subject->has_failed_stop)
 		finding = FINDING_DOUBTFUL;
-	if (has_container(subject) && (finding == FINDING_DOWN || finding == FINDING_UNKNOWN))
+	if (has_container(subject) && finding != FINDING_DOUBTFUL && finding != FINDING_STARTING)
 		finding =
 		    subject->resource.config->stray == STRAY_REPORT ? FINDING_UP : FINDING_LEFT;
 	subject->was_seen |= finding != FINDING_DOWN && finding != FINDING_UNKNOWN;
@@ -399,8 +399,8 @@ static bool is_fenced(const struct subject *subject)
 	return false;
 }
 
-/* Finds the roles whose strays must be checked before unfencing. A node without a quorum may have
- * been fenced, so an answer from such a period does not count. */
+/* Finds the roles whose strays must be checked, or whose owed stops must run, before unfencing. A
+ * node without a quorum may have been fenced, so an answer from such a period does not count. */
 static void check_for_unfencing(struct standby *standby, bool has_quorum)
 {
 	uint64_t roles = 0;
@@ -412,10 +412,10 @@ static void check_for_unfencing(struct standby *standby, bool has_quorum)
 			continue;
 		if (!has_quorum && !is_unit(subject))
 			subject->was_checked = false;
-		if (subject->was_checked)
+		if (subject->was_checked && !view_of(subject).owes_stop)
 			continue;
 		roles |= roles_of(subject);
-		if (has_quorum && !is_unit(subject))
+		if (has_quorum && !is_unit(subject) && !subject->was_checked)
 			monitor_hasten(subject->monitor);
 	}
 	standby->settings.strays->unchecked = roles;

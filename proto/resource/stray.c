@@ -89,6 +89,7 @@ static void judge_stop(const struct reconciler *step, struct instance *instance,
 		return;
 	}
 	stray->state = STRAY_PERSISTS;
+	stray->is_left = finding == FINDING_LEFT;
 	stray->stop_at =
 	    instant_plus(step->now, backoff(span_ms(RETRY_FIRST_MS), span_ms(RETRY_LAST_MS),
 	                                    stray->attempts - 1));
@@ -189,6 +190,7 @@ bool stray_is_due(struct reconciler *step, const struct instance *instance)
 	if (instance_is_pending_stray(step->table, instance))
 		return !is_watched(step->table, instance) ||
 		       reconciler_reached(step, stray->stop_at);
-	return stray->state == STRAY_PERSISTS && !instance_is_spared_stray(step->table, instance) &&
+	return stray->state == STRAY_PERSISTS && (!instance->is.leaves_strays || stray->is_left) &&
+	       !instance_is_spared_stray(step->table, instance) &&
 	       reconciler_reached(step, stray->stop_at);
 }

@@ -320,7 +320,7 @@ def test_a_stop_that_fails_in_a_move_is_reported_everywhere_and_keeps_the_role_d
 
 @pytest.mark.ci
 def test_clear_ends_a_stop_that_can_never_succeed(make):
-    app = {"type": "script", "start": "/bin/true", "stop": "/bin/false"}
+    app = {"type": "script", "start": "/bin/true", "stop": "/bin/false", "probe": "exec /bin/true"}
     cluster = make(timing="lan", roles=[Role("web", resources={"app": app})])
     cluster.boot()
     cluster.must("beta", "move", "web", "beta")

@@ -272,7 +272,12 @@ def test_a_node_that_returns_looks_for_strays_before_it_is_unfenced(disk, absenc
     (lab.place / "alpha.slow").touch()
     (lab.place / "alpha.runs").touch()
 
-    cluster.power_on("alpha") if absence == "power cut" else cluster.heal()
+    if absence == "power cut":
+        cluster.power_on("alpha")
+        cluster.wait_log("alpha", "resource data: stopped, because this host went down")
+        (lab.place / "alpha.runs").touch()
+    else:
+        cluster.heal()
 
     assert cluster.holds_for(cluster.promise + 1, lambda: lab.keys() == ["beta"])
     (lab.place / "alpha.slow").unlink()
