@@ -147,11 +147,12 @@ struct config_interfaces {
 	char names[CONFIG_TRACKED_MAX][CONFIG_INTERFACE_BYTES];
 };
 
-enum { DRIVER_NODES_BYTES = 1152, DRIVER_SECRET_BYTES = 33 };
+enum { DRIVER_NODES_BYTES = 1152, DRIVER_ADDRESSES_BYTES = 2048, DRIVER_SECRET_BYTES = 33 };
 
 /* The variables that describe the cluster to a driver; see failoverd-driver(7). */
 struct driver_peers {
 	char nodes[DRIVER_NODES_BYTES];
+	char addresses[DRIVER_ADDRESSES_BYTES];
 	/* Empty in a configuration: the code that runs the driver sets it in its own copy. */
 	char secret[DRIVER_SECRET_BYTES];
 };

@@ -162,6 +162,22 @@ static void list_nodes(const struct config *config, const struct setup_role *rol
 	}
 }
 
+/* Appends the role's virtual addresses, as far as whole addresses fit. */
+static void list_addresses(const struct config *config, uint8_t role, struct driver_peers *peers)
+{
+	static_assert(sizeof peers->addresses > REPLICATED_RESOURCES_MAX * ADDRESS_TEXT_BYTES,
+	              "the replicated role's own addresses always fit");
+	for (uint8_t i = 0; i < config->roles[role].resource_count; i++) {
+		const struct config_resource *resource =
+		    &config->resources[config->roles[role].resources[i]];
+		const size_t used = strlen(peers->addresses);
+		if (resource->type == RESOURCE_VIP &&
+		    used + ADDRESS_TEXT_BYTES < sizeof peers->addresses)
+			text_append(peers->addresses, sizeof peers->addresses, "%s%s",
+			            used > 0 ? " " : "", address_string(&resource->address).text);
+	}
+}
+
 void replicated_complete(struct config *config)
 {
 	for (uint8_t r = 0; r < config->setup.role_count; r++) {
@@ -174,6 +190,10 @@ void replicated_complete(struct config *config)
 		role->min_copies = (uint8_t)resource->min_copies;
 		role->max_lag = resource->max_lag;
 		list_nodes(config, role, &resource->peers);
+		list_addresses(config, r, &resource->peers);
+		for (uint8_t reader = 0; reader < config->setup.role_count; reader++)
+			if (set_has(config->setup.roles[reader].with_replica, r))
+				list_addresses(config, reader, &resource->peers);
 	}
 }
 

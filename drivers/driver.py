@@ -68,6 +68,17 @@ def nodes() -> dict[str, list[str]]:
     return {name: addresses.split(",") for name, _, addresses in pairs}
 
 
+def role_addresses() -> list[str]:
+    """Returns the virtual addresses at which clients reach the copy. This host may have none of
+    them at the moment."""
+    return list(dict.fromkeys(variable("ROLE_ADDRESSES").split()))
+
+
+def user_data(has_any: "bool | None") -> "str | None":
+    """Returns the value of the status key `user-data`. None means that the driver cannot tell."""
+    return None if has_any is None else "yes" if has_any else "no"
+
+
 def wait_for() -> list[str]:
     return [name for name in variable("WAIT_FOR").split(",") if name]
 

@@ -14,9 +14,9 @@
 
 enum { NAMES_BYTES = MEMBERS_MAX * NAME_BYTES };
 
-static_assert(OCF_PARAMETERS_MAX + 9 <= TASK_VARIABLES_KIND, "all variables have room");
+static_assert(OCF_PARAMETERS_MAX + 10 <= TASK_VARIABLES_KIND, "all variables have room");
 static_assert(CONFIG_OPTIONS_BYTES + OCF_PARAMETERS_MAX * sizeof "FAILOVERD_PARAM_" +
-                      sizeof(struct driver_peers) + NAMES_BYTES + 8 * 64 +
+                      sizeof(struct driver_peers) + NAMES_BYTES + 9 * 64 +
                       sizeof "FAILOVERD_RESIDENT=yes" <
                   TASK_KIND_BYTES,
               "and their text");
@@ -62,6 +62,10 @@ void driver_add_variables(struct task_environment *environment,
 	const char *name = NULL, *value;
 	driver_add_order(environment, resource, setup, order != NULL ? order : &none);
 	task_environment_add(environment, "FAILOVERD_NODES=%s", resource->peers.nodes);
+	/* A run record without addresses must give the environment that was permitted for it. */
+	if (resource->peers.addresses[0] != '\0')
+		task_environment_add(environment, "FAILOVERD_ROLE_ADDRESSES=%s",
+		                     resource->peers.addresses);
 	while (option_next(&resource->parameters, &name, &value))
 		task_environment_add(environment, "FAILOVERD_PARAM_%s=%s", name, value);
 }

@@ -114,6 +114,12 @@ static bool read_rewinds_at_start(struct status_reader *reader, const char *valu
 	return read_flag(value, &reader->status.rewinds_at_start);
 }
 
+static bool read_user_data(struct status_reader *reader, const char *value)
+{
+	reader->status.lacks_user_data = strcmp(value, "no") == 0;
+	return reader->status.lacks_user_data || strcmp(value, "yes") == 0;
+}
+
 static bool read_position(struct status_reader *reader, const char *value)
 {
 	return read_number(value, &reader->status.position);
@@ -169,6 +175,7 @@ static const struct key {
     {"follows", read_follows, "a node"},
     {"waits-for", read_waits_for, "nodes"},
     {"kept", read_kept, "yes or no"},
+    {"user-data", read_user_data, "yes or no"},
     {"resident", read_resident, "yes or no"},
     {"recovering", read_recovering, "yes or no"},
     {"reloadable", read_reloadable, "yes or no"},

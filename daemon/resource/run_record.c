@@ -77,6 +77,8 @@ static const struct keyvalue_field fields[] = {
      CONFIG_COMMAND_BYTES},
     {"nodes", KEYVALUE_TEXT, offsetof(struct run_record, peers.nodes), DRIVER_NODES_BYTES},
     {"bounded", KEYVALUE_NUMBER, offsetof(struct run_record, is_bounded), 8},
+    {"addresses", KEYVALUE_TEXT, offsetof(struct run_record, peers.addresses),
+     DRIVER_ADDRESSES_BYTES},
 };
 
 static const struct keyvalue_format format = {.header = "failoverd-leftover 1",

@@ -26,7 +26,7 @@ enum run_record_kind {
 };
 enum { RECORD_KINDS = RECORD_UNKNOWN + 1 };
 
-enum { RECORD_BYTES = 20480, TYPE_WORD_BYTES = 16, FAILURE_BYTES = 160 };
+enum { RECORD_BYTES = 24576, TYPE_WORD_BYTES = 16, FAILURE_BYTES = 160 };
 enum { NEEDS_BYTES = CONFIG_RESOURCES_MAX * NAME_BYTES + 1 };
 
 /* The dependencies of a resource, as configured when it was recorded. */

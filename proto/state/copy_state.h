@@ -66,6 +66,7 @@ struct copy_status {
 	/* the copy has kept a setting that the primary must change first */
 	bool has_pending_restart;
 	bool rewinds_at_start; /* the copy is stopped, and only `start` can rewind it */
+	bool lacks_user_data;  /* the driver is sure that the copy has nothing that a user wrote */
 	uint32_t data;
 	uint64_t position, durable;
 	uint8_t follows; /* the node that the copy follows, or NO_MEMBER */
