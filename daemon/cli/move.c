@@ -586,6 +586,8 @@ static enum exit_code run_move(const struct options *options)
 		return command_misused(options, "expected NODE or --home, not both");
 	if (option_is_set(options, &loss_option) && options->json)
 		return command_misused(options, "--accept-data-loss cannot be used with --json");
+	if (options->force && !option_is_set(options, &loss_option))
+		return command_misused(options, "--force needs --accept-data-loss");
 	if (option_is_set(options, &loss_option))
 		return target != NULL ? move_with_loss(options, role, target)
 		                      : command_misused(options, "--accept-data-loss needs NODE");
@@ -605,8 +607,8 @@ const struct subcommand command_move = {
     .operands = "ROLE [NODE]",
     .least = 1,
     .most = 2,
-    .options = {&option_wait, &home_option, &loss_option, &option_dry_run, &option_json,
-                CLIENT_OPTIONS},
+    .options = {&option_wait, &home_option, &loss_option, &option_force, &option_dry_run,
+                &option_json, CLIENT_OPTIONS},
     .run = run_move,
     .summary = "move a role to a given node, or to the best other one",
     .details =

@@ -17,7 +17,7 @@ enum { POLL_EVERY_MS = 100, PATIENCE_MS = 3000 };
 
 static const struct cli_option loss_option = {
     .name = "--accept-data-loss",
-    .help = "use the data on NODE, although another node may have newer data"};
+    .help = "use the data on NODE, although another node may have newer or other data"};
 
 /* Checks that there is a quorum and that the target is reachable, since only the target can answer.
  * Unknown names are left for the daemon to refuse. */
@@ -76,7 +76,7 @@ enum exit_code seed_again(const struct options *options, const cJSON *status)
 		return EXIT_DONE;
 	if (!prompt_confirm("Accept the loss?"))
 		return EXIT_REFUSED;
-	result = copies_command(options, "reseed", name, node);
+	result = copies_command(options, options->force ? "reseed-blank" : "reseed", name, node);
 	return result == EXIT_DONE && option_is_set(options, &option_wait)
 	           ? procedure_await(options, name, NULL, node)
 	           : result;
@@ -133,9 +133,9 @@ static enum exit_code await_reports(const struct options *options, const char *r
 	return result;
 }
 
-/* Prints what happens to each copy, and asks for confirmation if only other nodes have data, which
- * suggests a wrong node name. */
-static bool confirm_seed(const cJSON *role, const char *node)
+/* Prints what happens to each copy. The daemon lets only a seed that accepts a loss replace user
+ * data; that seed needs confirmation if only other nodes have data, which suggests a wrong node. */
+static bool confirm_seed(const cJSON *role, const char *node, bool accepts_loss)
 {
 	const cJSON *copy;
 	bool is_any = false;
@@ -145,7 +145,7 @@ static bool confirm_seed(const cJSON *role, const char *node)
 		print_fate(copy, node);
 		is_any |= !json_equals(copy, "reason", "empty");
 	}
-	return !is_any || !json_equals(copy_on(role, node), "reason", "empty") ||
+	return !accepts_loss || !is_any || !json_equals(copy_on(role, node), "reason", "empty") ||
 	       prompt_confirm("Begin without data?");
 }
 
@@ -179,7 +179,7 @@ static enum exit_code run_seed(const struct options *options)
 	/* Describe the seed and ask for confirmation, unless the daemon is going to refuse the seed
 	 * anyway. */
 	if (result == EXIT_DONE && !is_seeded && view_node(role, node) != NULL &&
-	    (accepts_loss || !may_be_seeded(role, node)) && !confirm_seed(role, node))
+	    (accepts_loss || !may_be_seeded(role, node)) && !confirm_seed(role, node, accepts_loss))
 		result = EXIT_REFUSED;
 	cJSON_Delete(status);
 	if (result == EXIT_DONE && !is_seeded)
@@ -199,7 +199,7 @@ const struct subcommand command_seed = {
     .summary = "name the node that has the first copy of replicated data",
     .details = "Keeps the data on NODE, or initializes it if there is none. The other nodes get a "
 	       "copy of it, and keep aside what they had. Does nothing if the role is seeded "
-	       "already. Refused while another node is unreachable, or has data from an earlier "
-	       "seed. With --wait, succeeds when the role is up and its copies are in sync. "
+	       "already. Refused while another node is unreachable, or may have user data. "
+	       "With --wait, succeeds when the role is up and its copies are in sync. "
 	       "Without --timeout, the driver may take ten minutes, and a copy any time.",
 };

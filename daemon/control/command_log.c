@@ -35,6 +35,7 @@ static const char *command_of(const char *action)
 	    {"reload-copy", "restart --reload"},
 	    {"restart-copy", "restart"},
 	    {"reseed", "move --accept-data-loss"},
+	    {"reseed-blank", "move --accept-data-loss --force"},
 	};
 	for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++)
 		if (strcmp(action, commands[i].action) == 0)

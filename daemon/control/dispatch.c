@@ -452,6 +452,7 @@ static const struct route {
     {.name = "move", .needs = NEEDS_ADMIN | NEEDS_ROLE, .kind = REQUEST_MOVE},
     {.name = "seed", .needs = NEEDS_ADMIN | NEEDS_ROLE | NEEDS_NODE, .kind = REQUEST_SEED},
     {.name = "reseed", .needs = NEEDS_ADMIN | NEEDS_ROLE | NEEDS_NODE, .kind = REQUEST_RESEED},
+    {.name = "reseed-blank", .needs = NEEDS_COPY, .kind = REQUEST_RESEED_BLANK},
     {.name = "stop", .needs = NEEDS_ADMIN | NEEDS_ROLE | HAS_DRY_RUN, .kind = REQUEST_STOP},
     {.name = "start", .needs = NEEDS_ADMIN | NEEDS_ROLE | HAS_DRY_RUN, .kind = REQUEST_START},
     {.name = "pause", .needs = NEEDS_ADMIN | NEEDS_NODE, .kind = REQUEST_PAUSE},

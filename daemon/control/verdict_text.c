@@ -8,9 +8,10 @@
 #include <string.h>
 
 #include "config/print.h"
+#include "proto/policy/request.h"
 
 struct words {
-	const char *role, *name, *other, *target, *why, *copies;
+	const char *role, *name, *other, *target, *asked, *why, *copies;
 	char limit[SPAN_TEXT_BYTES], duration[SPAN_TEXT_BYTES];
 };
 
@@ -29,6 +30,7 @@ static const char *const accepted[REQUEST_KINDS] = {
     [REQUEST_RELOAD_COPY] = "the replicated service of {role} on {target} was reloaded",
     [REQUEST_RESTART_COPY] = "the replicated service of {role} on {target} was restarted",
     [REQUEST_REBUILD_COPY] = "the replica of {role} on {target} was rebuilt",
+    [REQUEST_RESEED_BLANK] = "{role} continues from the copy of its data on {target}",
 };
 
 static const char *const already[REQUEST_KINDS] = {
@@ -40,6 +42,7 @@ static const char *const already[REQUEST_KINDS] = {
     [REQUEST_CLEAR] = "{role} has no failures on {target}",
     [REQUEST_SEED] = "{role} is already seeded: its replicated data has a first copy",
     [REQUEST_RESEED] = "the replicated data on {target} is in sync: nothing is lost",
+    [REQUEST_RESEED_BLANK] = "the replicated data on {target} is in sync: nothing is lost",
 };
 
 static const char role_timeout[] =
@@ -196,6 +199,14 @@ static const char *template_of_copies(const struct answer *answer, const struct 
 	    answer->detail != 0)
 		return "the replica of {role} on {target} was restarted, but has kept the old "
 		       "value of a setting that the primary must change first";
+	if (verdict == VERDICT_DATA_EXISTS && answer->detail == REFUSAL_USER_DATA)
+		return "nothing was changed: {target} may have user data, which this seed would "
+		       "replace. Seed that node, or give up its data: `failoverd seed {role} "
+		       "{asked} --accept-data-loss`";
+	if (verdict == VERDICT_DATA_EXISTS && answer->detail == REFUSAL_BLANK)
+		return "nothing was changed: {target} has only a new installation, as after a failed "
+		       "upgrade or restore. Complete that, or begin {role} without any data: "
+		       "`failoverd move {role} {target} --accept-data-loss --force`";
 	if (request_is_for_copy(about->kind))
 		return refused_for_copy[verdict];
 	if (about->outage != NULL && verdict == VERDICT_NO_OWNER)
@@ -283,6 +294,7 @@ static const char *word_at(const char *at, const struct words *words, size_t *le
 	    {"{target}", words->target}, {"{why}", words->why},
 	    {"{limit}", words->limit},   {"{name}", words->name},
 	    {"{copies}", words->copies}, {"{duration}", words->duration},
+	    {"{asked}", words->asked},
 	};
 
 	for (size_t i = 0; i < sizeof places / sizeof places[0]; i++) {
@@ -347,6 +359,7 @@ void verdict_text(const struct setup *setup, const struct answer_about *about,
 	if (target == NO_MEMBER)
 		target = about->target;
 	words.target = target == NO_MEMBER ? "another node" : setup->members[target].name;
+	words.asked = about->target == NO_MEMBER ? "NODE" : setup->members[about->target].name;
 	span_text(about->limit, words.limit);
 	span_text(about->duration, words.duration);
 	expand(template != NULL ? template : template_of(answer->verdict, about), &words, out);

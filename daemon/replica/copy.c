@@ -14,6 +14,7 @@
 #include "daemon/base/wall_clock.h"
 #include "proto/base/backoff.h"
 #include "proto/member.h"
+#include "proto/replica/copy.h"
 
 enum {
 	POLL_FIRST_MS = 10,
@@ -512,6 +513,17 @@ static void report_readiness(const struct copy *copy, bool is_unready)
 		hooks->fitness(hooks->context, copy->role, FIT_DRIVER, is_unready ? why : NULL);
 }
 
+/* The command comes first, because other members see only the beginning of a detail. */
+static void advise_if_spared(struct copy *copy)
+{
+	const struct member *member = copy->settings->member;
+	const struct setup *setup = member->setup;
+	if (copy->role != ROLES_MAX && copy_is_spared(member, copy->role))
+		(void)snprintf(copy->detail, DETAIL_BYTES,
+		               "run `failoverd rebuild %s %s` to replace its user data",
+		               setup->roles[copy->role].name, setup->members[setup->self].name);
+}
+
 /* Counts an inconclusive `status`. The copy is reported unresponsive only after several, because
  * the host may just be busy; a copy that is being stopped or demoted is reported at once. */
 static void miss(struct copy *copy, const struct driver_result *result)
@@ -554,6 +566,7 @@ void copy_ended(void *context, const struct driver_result *result)
 		memcpy(copy->detail, result->detail, DETAIL_BYTES);
 		report(copy, result->status);
 		report_readiness(copy, result->is_unready);
+		advise_if_spared(copy);
 	} else if (copy->verb == VERB_STATUS) {
 		miss(copy, result);
 	}

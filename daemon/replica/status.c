@@ -116,8 +116,10 @@ static bool read_rewinds_at_start(struct status_reader *reader, const char *valu
 
 static bool read_user_data(struct status_reader *reader, const char *value)
 {
-	reader->status.lacks_user_data = strcmp(value, "no") == 0;
-	return reader->status.lacks_user_data || strcmp(value, "yes") == 0;
+	bool has_any;
+	const bool is_valid = read_flag(value, &has_any);
+	reader->status.user_data = has_any ? USER_DATA_PRESENT : USER_DATA_NONE;
+	return is_valid;
 }
 
 static bool read_position(struct status_reader *reader, const char *value)

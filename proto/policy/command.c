@@ -262,12 +262,36 @@ static enum verdict judge_seed(const struct step *step, uint8_t r, const struct 
 static bool seed_replaces_nothing(struct step *step, uint8_t r, const struct asked *asked)
 {
 	const struct seed_obstacles found = copy_seed_obstacles(step->m, r, step->now);
-	const uint16_t nodes = found.seeded != 0 ? found.seeded : found.unseen;
-	if (nodes != 0)
-		give_verdict(step, asked,
-		             found.seeded != 0 ? VERDICT_DATA_EXISTS : VERDICT_DATA_UNSEEN, 0,
-		             step->m->setup->members[__builtin_ctz(nodes)].id);
-	return nodes == 0 && found.pending == 0;
+	const struct {
+		uint16_t nodes;
+		enum verdict verdict;
+		enum refusal refusal;
+	} rows[] = {{found.seeded, VERDICT_DATA_EXISTS, REFUSAL_PLAIN},
+	            {found.used, VERDICT_DATA_EXISTS, REFUSAL_USER_DATA},
+	            {found.unseen, VERDICT_DATA_UNSEEN, REFUSAL_PLAIN}};
+	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
+		if (rows[i].nodes == 0)
+			continue;
+		give_verdict(step, asked, rows[i].verdict, (uint8_t)rows[i].refusal,
+		             step->m->setup->members[__builtin_ctz(rows[i].nodes)].id);
+		return false;
+	}
+	return found.pending == 0;
+}
+
+/* Returns true unless a role that has had data would continue from a new installation. That looks
+ * like data, but is what a failed upgrade or restore leaves, and the operator has accepted only the
+ * loss of some writes. Otherwise refuses the request, unless it has to wait for the driver. */
+static bool reseed_keeps_something(struct step *step, uint8_t r, const struct asked *asked)
+{
+	const struct role *role = &step->m->roles[r];
+	const struct copy_status *status = &role->replication.status;
+	if (role->record.in_sync.data == 0)
+		return true;
+	if (status->data != 0 || status->state == COPY_EMPTY || status->user_data != USER_DATA_NONE)
+		return status->state != COPY_UNKNOWN;
+	give_verdict(step, asked, VERDICT_DATA_EXISTS, REFUSAL_BLANK, step->m->self_id);
+	return false;
 }
 
 /* Carries out a seed request. The target node acquires the role for that purpose. */
@@ -284,6 +308,8 @@ static void seed(struct step *step, uint8_t r, const struct asked *asked)
 		return;
 	}
 	if (request->kind == REQUEST_SEED && !seed_replaces_nothing(step, r, asked))
+		return;
+	if (request->kind == REQUEST_RESEED && !reseed_keeps_something(step, r, asked))
 		return;
 	role->operation = operation_of(asked, false);
 	in_sync_seed(step, r);
@@ -499,6 +525,13 @@ static void finish_pausing(struct step *step)
 	request_answer(step, &answer);
 }
 
+static void note_accepted_loss(struct member *m, const struct request *request)
+{
+	const uint8_t r = roles_find(m, request->role);
+	if (copy_is_here(m, r))
+		copy_ask_waiver(m, r);
+}
+
 static void command_carry_out(struct step *step, const struct asked *asked)
 {
 	if (request_is_answered(step->m, asked))
@@ -511,7 +544,11 @@ static void command_carry_out(struct step *step, const struct asked *asked)
 	case REQUEST_RELOAD:
 	case REQUEST_MAINTAIN:
 	case REQUEST_SEED:
+		carry_out_as_owner(step, asked);
+		break;
 	case REQUEST_RESEED:
+	case REQUEST_RESEED_BLANK:
+		note_accepted_loss(step->m, asked->request);
 		carry_out_as_owner(step, asked);
 		break;
 	case REQUEST_PAUSE:

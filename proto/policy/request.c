@@ -161,6 +161,7 @@ static uint64_t follows(const struct step *step, const struct request *request)
 		return target == m->setup->self ? m->pause_counter : m->peers[target].pause_counter;
 	case REQUEST_SEED:
 	case REQUEST_RESEED:
+	case REQUEST_RESEED_BLANK:
 		return m->roles[roles_find(m, request->role)].record.in_sync.version;
 	case REQUEST_RELOAD_COPY:
 	case REQUEST_RESTART_COPY:
@@ -316,8 +317,10 @@ bool request_is_pending(const struct member *m, uint8_t r, enum request_kind kin
 
 bool request_seeds_here(const struct member *m, uint8_t r, struct instant now)
 {
-	return m->setup->roles[r].copies > 0 && (is_pending(m, r, REQUEST_SEED, m->self_id, now) ||
-	                                         is_pending(m, r, REQUEST_RESEED, m->self_id, now));
+	return m->setup->roles[r].copies > 0 &&
+	       (is_pending(m, r, REQUEST_SEED, m->self_id, now) ||
+	        is_pending(m, r, REQUEST_RESEED, m->self_id, now) ||
+	        is_pending(m, r, REQUEST_RESEED_BLANK, m->self_id, now));
 }
 
 bool request_wants_owner(const struct member *m, uint8_t r, struct instant now)

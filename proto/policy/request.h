@@ -9,6 +9,15 @@
 
 #include "proto/state/step.h"
 
+/* The `detail` of an answer that refuses a seed or a witness's request. A member that does not know
+ * a detail ignores it, whereas it would refuse the whole heartbeat for an unknown verdict. */
+enum refusal {
+	REFUSAL_PLAIN,
+	REFUSAL_USER_DATA, /* VERDICT_DATA_EXISTS: the target may have user data */
+	REFUSAL_BLANK,     /* VERDICT_DATA_EXISTS: the role has had data, and the target has none */
+	REFUSAL_WITNESS,   /* VERDICT_UNSUPPORTED: only a node may ask for this */
+};
+
 struct asked {
 	uint64_t requester;
 	const struct request *request;

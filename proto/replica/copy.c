@@ -87,6 +87,8 @@ struct seed_obstacles copy_seed_obstacles(const struct member *m, uint8_t r, str
 			found.unseen |= member_bit(p);
 		else if (report->copy.state == COPY_UNKNOWN)
 			found.pending |= member_bit(p);
+		else if (report->copy.state != COPY_EMPTY && !report->copy.lacks_user_data)
+			found.used |= member_bit(p);
 	}
 	return found;
 }
@@ -148,9 +150,43 @@ bool copy_rewinds_at_start(const struct member *m, uint8_t r)
 	return status->rewinds_at_start && status->state == COPY_STOPPED && !status->is_async;
 }
 
+/* --- user data without a data id, such as a restored dump or the database of a new node. Someone
+ * has put it there, so only an operator has it replaced: by a rebuild, or by a loss that was
+ * accepted while the data was there. A daemon that has missed or forgotten that acceptance waits
+ * for the rebuild. */
+
+bool copy_is_spared(const struct member *m, uint8_t r)
+{
+	const struct replication *own = &m->roles[r].replication;
+	return own->status.data == 0 && own->status.user_data == USER_DATA_PRESENT &&
+	       own->status.state != COPY_EMPTY && own->waiver != WAIVER_GIVEN &&
+	       own->command.verb != VERB_REBUILD && copy_needs_rebuild(m, r);
+}
+
+void copy_ask_waiver(struct member *m, uint8_t r)
+{
+	struct replication *own = &m->roles[r].replication;
+	if (own->waiver != WAIVER_NONE)
+		return;
+	own->waiver = WAIVER_ASKED;
+	own->data_before_waiver = m->roles[r].record.in_sync.data;
+}
+
+static void waiver_hear(struct replication *own, const struct copy_status *status)
+{
+	if (status->data != 0 || status->state == COPY_EMPTY)
+		own->waiver = WAIVER_NONE;
+	/* A running replica that loses its mark still has nothing but the primary's data. */
+	else if (own->status.data != 0 && own->status.state == COPY_REPLICA &&
+	         status->state == COPY_REPLICA)
+		own->waiver = WAIVER_GIVEN;
+}
+
+/* --- what the copy is fit for */
+
 static bool needs_ticket(const struct member *m, uint8_t r)
 {
-	return copy_needs_rebuild(m, r) || copy_rewinds_at_start(m, r);
+	return (copy_needs_rebuild(m, r) && !copy_is_spared(m, r)) || copy_rewinds_at_start(m, r);
 }
 
 bool copy_is_current(const struct member *m, uint8_t r)
@@ -306,8 +342,10 @@ void copy_hear(struct step *step, uint8_t r, const struct copy_status *status)
 	const bool was_rolled_back = copy_is_rolled_back(m, r);
 	assert(status->state != COPY_UNKNOWN);
 	if (status->state != own->status.state || status->data != own->status.data ||
-	    status->has_kept != own->status.has_kept || status->verb != VERB_STATUS)
+	    status->has_kept != own->status.has_kept || status->verb != VERB_STATUS ||
+	    (status->data == 0 && status->user_data != own->status.user_data))
 		step_changed(step);
+	waiver_hear(own, status);
 	own->status = *status;
 	own->is_clearing &= status->has_kept && status->verb != VERB_CLEAR;
 	own->cannot_start = copy_is_stopped(status->state) && status->verb != VERB_CREATE &&
@@ -362,6 +400,9 @@ void copy_update(struct step *step, uint8_t r)
 		own->followed_epoch = 0;
 	if (!set_has(copy_set_members(m, r), m->setup->self) || own->lead.seed != 0)
 		own->highest_durable = 0;
+	if (own->waiver == WAIVER_ASKED &&
+	    m->roles[r].record.in_sync.data != own->data_before_waiver)
+		own->waiver = WAIVER_GIVEN;
 	if (own->ticket == 0 && needs_ticket(m, r)) {
 		own->ticket = copy_draw(step, 0);
 		own->ticket_at = step->now;
@@ -378,6 +419,7 @@ void copy_fill_report(const struct member *m, uint8_t r, struct copy_report *rep
 	    .state = own->cannot_start ? COPY_BROKEN : own->status.state,
 	    .is_async = own->status.is_async,
 	    .is_rolled_back = copy_is_rolled_back(m, r),
+	    .lacks_user_data = own->status.data == 0 && own->status.user_data == USER_DATA_NONE,
 	    .has_kept = own->status.has_kept,
 	    .counts_transactions = own->status.counts_transactions,
 	    .is_withdrawing = copy_is_withdrawing(m, r),

@@ -31,6 +31,7 @@ struct seed_obstacles {
 	/* the nodes that are unreachable, or whose drivers cannot tell what data they have */
 	uint16_t unseen;
 	uint16_t seeded; /* the nodes that have data with an id */
+	uint16_t used;   /* the nodes that have data without an id, which may be user data */
 };
 struct seed_obstacles copy_seed_obstacles(const struct member *m, uint8_t role, struct instant now);
 
@@ -40,6 +41,11 @@ bool copy_is_in_maintenance(const struct member *m, uint8_t role, struct instant
 bool copy_is_withdrawing(const struct member *m, uint8_t role);
 bool copy_is_rolled_back(const struct member *m, uint8_t role);
 bool copy_needs_rebuild(const struct member *m, uint8_t role);
+/* Returns whether the copy needs a rebuild, but has user data that no operator has given up. */
+bool copy_is_spared(const struct member *m, uint8_t role);
+/* Records that an operator asks to accept a loss of the role's data. If that leads to a new data
+ * id, the loss includes the present data of this copy. */
+void copy_ask_waiver(struct member *m, uint8_t role);
 /* Returns whether the copy is stopped, and its driver asks for permission to rewind it at start. */
 bool copy_rewinds_at_start(const struct member *m, uint8_t role);
 /* Returns whether the local copy is in the in-sync set, and is still the copy that was put there

@@ -48,6 +48,12 @@ struct copy_order {
 	uint64_t position;
 };
 
+/* Whether a copy has more than what a package or a failed upgrade has made. */
+enum user_data { USER_DATA_POSSIBLE, USER_DATA_NONE, USER_DATA_PRESENT };
+
+/* Whether an operator has given up the user data of a copy without a data id; see copy.c. */
+enum waiver { WAIVER_NONE, WAIVER_ASKED, WAIVER_GIVEN };
+
 /* What the driver reported after a verb; see EVENT_COPY. */
 struct copy_status {
 	enum copy_verb verb;
@@ -66,7 +72,7 @@ struct copy_status {
 	/* the copy has kept a setting that the primary must change first */
 	bool has_pending_restart;
 	bool rewinds_at_start; /* the copy is stopped, and only `start` can rewind it */
-	bool lacks_user_data;  /* the driver is sure that the copy has nothing that a user wrote */
+	enum user_data user_data;
 	uint32_t data;
 	uint64_t position, durable;
 	uint8_t follows; /* the node that the copy follows, or NO_MEMBER */
@@ -169,6 +175,8 @@ struct replication {
 	bool is_clearing; /* an operator has asked for VERB_CLEAR */
 	bool has_last_set;
 	uint16_t last_set; /* the in-sync set when this copy last took writes */
+	enum waiver waiver;
+	uint32_t data_before_waiver; /* the role's data id when the waiver was asked for */
 	struct copy_command command;
 	struct rewind_proof proof;
 	struct leadership lead;

@@ -26,10 +26,11 @@ enum { STATE_BITS = 4, STATE_MASK = (1 << STATE_BITS) - 1 };
 static_assert(COPY_STATES <= 1 << STATE_BITS && STATE_BITS + COPIES_MAX - 1 <= 8, "both fit");
 
 /* The second byte of a copy report: four flags, three bits for the number of replicas, and one more
- * flag. */
+ * flag. A copy without a data id cannot be rolled back, so that bit has another meaning for it. */
 enum {
 	BIT_ASYNC = 1 << 0,
 	BIT_ROLLED_BACK = 1 << 1,
+	BIT_NO_USER_DATA = BIT_ROLLED_BACK,
 	BIT_KEPT = 1 << 2,
 	BIT_WITHDRAWING = 1 << 3,
 	REPLICAS_SHIFT = 4,
@@ -48,6 +49,7 @@ void copy_report_put(struct writer *writer, const struct copy_report *report)
 	writer_put(writer,
 	           (report->is_async ? BIT_ASYNC : 0u) |
 	               (report->is_rolled_back ? BIT_ROLLED_BACK : 0u) |
+	               (report->lacks_user_data ? BIT_NO_USER_DATA : 0u) |
 	               (report->has_kept ? BIT_KEPT : 0u) |
 	               (report->counts_transactions ? BIT_TRANSACTIONS : 0u) |
 	               (report->is_withdrawing ? BIT_WITHDRAWING : 0u) | count << REPLICAS_SHIFT,
@@ -75,12 +77,13 @@ bool copy_report_get(struct reader *reader, struct copy_report *report)
 		return false;
 	*report = (struct copy_report){.state = (enum copy_state)state,
 	                               .is_async = (bits & BIT_ASYNC) != 0,
-	                               .is_rolled_back = (bits & BIT_ROLLED_BACK) != 0,
 	                               .has_kept = (bits & BIT_KEPT) != 0,
 	                               .counts_transactions = (bits & BIT_TRANSACTIONS) != 0,
 	                               .is_withdrawing = (bits & BIT_WITHDRAWING) != 0,
 	                               .rewindable = (uint8_t)rewindable};
 	report->data = (uint32_t)reader_take(reader, 4);
+	report->is_rolled_back = report->data != 0 && (bits & BIT_ROLLED_BACK) != 0;
+	report->lacks_user_data = report->data == 0 && (bits & BIT_NO_USER_DATA) != 0;
 	report->ticket = (uint32_t)reader_take(reader, 4);
 	report->position = reader_take(reader, 8);
 	report->durable = reader_take(reader, 8);

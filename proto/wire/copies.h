@@ -50,6 +50,8 @@ struct copy_report {
 	bool is_async;
 	/* the copy is in the in-sync set, but has less than it is known to have had */
 	bool is_rolled_back;
+	/* the copy has no data id, and its driver is sure that it has no user data */
+	bool lacks_user_data;
 	bool has_kept; /* the driver has kept acknowledged writes aside; see copy_status */
 	bool counts_transactions; /* the copy's positions count transactions, not bytes */
 	/* the copy asks to leave the set, for an operator's restart or rebuild */

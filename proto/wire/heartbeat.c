@@ -99,6 +99,7 @@ static const struct {
     [REQUEST_RELOAD_COPY] = {.role = true, .target = true},
     [REQUEST_RESTART_COPY] = {.role = true, .target = true},
     [REQUEST_REBUILD_COPY] = {.role = true, .target = true},
+    [REQUEST_RESEED_BLANK] = {.role = true, .target = true},
 };
 
 static enum code check_request(const struct heartbeat *heartbeat, uint8_t index,
@@ -498,6 +499,7 @@ const char *request_word(enum request_kind kind)
 	    [REQUEST_RELOAD_COPY] = "reload-copy",
 	    [REQUEST_RESTART_COPY] = "restart-copy",
 	    [REQUEST_REBUILD_COPY] = "rebuild",
+	    [REQUEST_RESEED_BLANK] = "accept-total-loss",
 	};
 	return words[kind];
 }

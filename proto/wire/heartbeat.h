@@ -88,13 +88,14 @@ enum request_kind {
 	REQUEST_RELOAD_COPY,
 	REQUEST_RESTART_COPY,
 	REQUEST_REBUILD_COPY,
+	REQUEST_RESEED_BLANK, /* a reseed even from a new installation without user data */
 };
-enum { REQUEST_KINDS = REQUEST_REBUILD_COPY + 1 };
+enum { REQUEST_KINDS = REQUEST_RESEED_BLANK + 1 };
 enum { REQUEST_NOTE_BYTES = 128 };
 
 static inline bool request_is_seed(enum request_kind kind)
 {
-	return kind == REQUEST_SEED || kind == REQUEST_RESEED;
+	return kind == REQUEST_SEED || kind == REQUEST_RESEED || kind == REQUEST_RESEED_BLANK;
 }
 
 /* What a move is for. */

@@ -83,6 +83,18 @@ START_TEST(the_largest_report_comes_back)
 }
 END_TEST
 
+START_TEST(a_copy_without_an_id_says_that_it_lacks_user_data)
+{
+	uint8_t bytes[COPY_REPORT_BYTES];
+	struct writer writer = {bytes, sizeof bytes, 0};
+	struct copy_report got;
+	copy_report_put(&writer,
+	                &(struct copy_report){.state = COPY_STOPPED, .lacks_user_data = true});
+	ck_assert(copy_report_get(&(struct reader){bytes, writer.used, false}, &got));
+	ck_assert(got.lacks_user_data && !got.is_rolled_back);
+}
+END_TEST
+
 START_TEST(a_report_has_bytes_only_for_the_replicas_that_it_names)
 {
 	struct copy_report report = {.state = COPY_PRIMARY}, got;
@@ -133,6 +145,7 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    the_largest_and_the_empty_set_come_back,
 	    the_largest_report_comes_back,
+	    a_copy_without_an_id_says_that_it_lacks_user_data,
 	    a_report_has_bytes_only_for_the_replicas_that_it_names,
 	    a_replica_too_many_is_refused_even_if_all_its_bytes_are_there,
 	};

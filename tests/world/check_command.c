@@ -30,6 +30,7 @@ static enum request_kind opposite(enum request_kind kind)
 	case REQUEST_MAINTAIN:
 	case REQUEST_SEED:
 	case REQUEST_RESEED:
+	case REQUEST_RESEED_BLANK:
 	case REQUEST_RELOAD_COPY:
 	case REQUEST_RESTART_COPY:
 	case REQUEST_REBUILD_COPY:
@@ -118,6 +119,7 @@ static void acknowledged(struct check *check, const struct check_request *entry)
 	case REQUEST_MAINTAIN:
 	case REQUEST_SEED:
 	case REQUEST_RESEED:
+	case REQUEST_RESEED_BLANK:
 	case REQUEST_RELOAD_COPY:
 	case REQUEST_RESTART_COPY:
 	case REQUEST_REBUILD_COPY:

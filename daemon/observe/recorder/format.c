@@ -391,7 +391,12 @@ static void pack_copy(struct codec *codec, struct entry_history *history, struct
 	pack_flag(codec, &status->is_requested);
 	pack_flag(codec, &status->can_reload);
 	pack_flag(codec, &status->has_pending_restart);
-	pack_flag(codec, &status->rewinds_at_start);
+	/* The byte was a flag in 0.10.0, whose recordings stay readable. */
+	const uint64_t both =
+	    pack_number(codec, status->rewinds_at_start + 2u * status->user_data, 5);
+
+	status->rewinds_at_start = both % 2 != 0;
+	status->user_data = (enum user_data)(both / 2);
 	pack_flag(codec, &status->counts_transactions);
 	status->data = (uint32_t)pack_number(codec, status->data, UINT32_MAX);
 	varint_u64(codec, &status->position);
