@@ -199,12 +199,16 @@ static const char *template_of_copies(const struct answer *answer, const struct 
 	    answer->detail != 0)
 		return "the replica of {role} on {target} was restarted, but has kept the old "
 		       "value of a setting that the primary must change first";
+	if (verdict == VERDICT_UNSUPPORTED && answer->detail == REFUSAL_WITNESS)
+		return "nothing was changed: {target} does not take this command from a witness, "
+		       "because it can discard data or start a second copy; run it on a node";
 	if (verdict == VERDICT_DATA_EXISTS && answer->detail == REFUSAL_USER_DATA)
 		return "nothing was changed: {target} may have user data, which this seed would "
 		       "replace. Seed that node, or give up its data: `failoverd seed {role} "
 		       "{asked} --accept-data-loss`";
 	if (verdict == VERDICT_DATA_EXISTS && answer->detail == REFUSAL_BLANK)
-		return "nothing was changed: {target} has only a new installation, as after a failed "
+		return "nothing was changed: {target} has only a new installation, as after a "
+		       "failed "
 		       "upgrade or restore. Complete that, or begin {role} without any data: "
 		       "`failoverd move {role} {target} --accept-data-loss --force`";
 	if (request_is_for_copy(about->kind))

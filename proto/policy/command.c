@@ -525,10 +525,10 @@ static void finish_pausing(struct step *step)
 	request_answer(step, &answer);
 }
 
-static void note_accepted_loss(struct member *m, const struct request *request)
+static void note_accepted_loss(struct member *m, const struct asked *asked)
 {
-	const uint8_t r = roles_find(m, request->role);
-	if (copy_is_here(m, r))
+	const uint8_t r = roles_find(m, asked->request->role);
+	if (copy_is_here(m, r) && m->setup->members[member_index(m, asked->requester)].is_node)
 		copy_ask_waiver(m, r);
 }
 
@@ -536,6 +536,10 @@ static void command_carry_out(struct step *step, const struct asked *asked)
 {
 	if (request_is_answered(step->m, asked))
 		return;
+	if (request_is_forbidden(step->m, asked)) {
+		give_verdict(step, asked, VERDICT_UNSUPPORTED, REFUSAL_WITNESS, step->m->self_id);
+		return;
+	}
 	switch (asked->request->kind) {
 	case REQUEST_MOVE:
 	case REQUEST_STOP:
@@ -548,7 +552,7 @@ static void command_carry_out(struct step *step, const struct asked *asked)
 		break;
 	case REQUEST_RESEED:
 	case REQUEST_RESEED_BLANK:
-		note_accepted_loss(step->m, asked->request);
+		note_accepted_loss(step->m, asked);
 		carry_out_as_owner(step, asked);
 		break;
 	case REQUEST_PAUSE:

@@ -93,6 +93,29 @@ bool request_is_answered(const struct member *m, const struct asked *asked)
 	return false;
 }
 
+/* Returns true if `clear` would do more here than forget failures: it would confirm that something
+ * is down whose stop has failed, or give up data that was kept aside. */
+static bool clear_takes_a_risk(const struct member *m, uint8_t r)
+{
+	return r < m->role_count && (m->stray || m->roles[r].claim.may_run ||
+	                             m->roles[r].claim.state == CLAIM_RELEASING ||
+	                             m->roles[r].replication.status.has_kept);
+}
+
+/* A witness often runs on a cheap or shared host, so its word alone neither discards data nor
+ * starts a second copy. The member that would act decides this by its own configuration. A witness
+ * may still clear its own orphan. */
+bool request_is_forbidden(const struct member *m, const struct asked *asked)
+{
+	const struct request *request = asked->request;
+	const uint8_t p = member_index(m, asked->requester);
+	if (p == m->setup->self || m->setup->members[p].is_node || request->target != m->self_id)
+		return false;
+	return request_is_seed(request->kind) || request->kind == REQUEST_REBUILD_COPY ||
+	       (request->kind == REQUEST_CLEAR &&
+	        clear_takes_a_risk(m, roles_find(m, request->role)));
+}
+
 /* Returns the owner's epoch, for which a move is meant, so that the move cannot hit the next owner
  * by mistake. Returns 0 if no node owns the role. Stores the owner's incarnation in
  * *incarnation. */
@@ -302,7 +325,7 @@ static bool is_pending(const struct member *m, uint8_t r, enum request_kind kind
 		for (uint8_t i = 0; i < peer->request_count; i++) {
 			struct asked asked = {m->setup->members[p].id, &peer->requests[i]};
 			if (asks_for(asked.request, kind, role, target) &&
-			    !request_is_answered(m, &asked))
+			    !request_is_answered(m, &asked) && !request_is_forbidden(m, &asked))
 				return true;
 		}
 	}

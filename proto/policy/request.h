@@ -39,6 +39,8 @@ bool request_seeds_here(const struct member *m, uint8_t role, struct instant now
  * operator is waiting then, so other waits are skipped. */
 bool request_wants_owner(const struct member *m, uint8_t role, struct instant now);
 void request_answer(struct step *step, const struct answer *answer);
+/* Returns true if the request comes from a witness, and this member takes it only from a node. */
+bool request_is_forbidden(const struct member *m, const struct asked *asked);
 bool request_is_answered(const struct member *m, const struct asked *asked);
 /* Returns the `follows` value for a request that is meant for this epoch and this incarnation of
  * the role's owner. */

@@ -205,6 +205,14 @@ static bool is_later(const struct member *m, const struct heartbeat *page)
 	return count != m->voters.count ? count > m->voters.count : page->voters > m->voters_id;
 }
 
+/* Only a node forces a quorum, which voids every in-sync set and overrules the voters. So only a
+ * node is believed about a force that is new here. Ignoring a witness is like not hearing it. */
+static bool may_lead(const struct member *m, uint8_t sender, struct generation_id its)
+{
+	return m->setup->members[sender].is_node || !membership_has_cluster(m) ||
+	       generation_same_force(its, m->membership.stored.id);
+}
+
 static void follow(struct step *step, const struct generation_report *report)
 {
 	membership_enter(step, report->succession.cluster_id, report->succession.id,
@@ -282,7 +290,7 @@ void membership_hear_section(struct step *step, uint8_t sender, const struct hea
 		m->membership.successor = page->voters;
 		m->membership.successor_voters = page->generation.voters;
 	}
-	if (!membership_is_storing(m) && is_later(m, page))
+	if (!membership_is_storing(m) && is_later(m, page) && may_lead(m, sender, its->id))
 		follow(step, &page->generation);
 }
 

@@ -120,7 +120,7 @@ def operate(cluster, put):
         ),
         "both drivers have answered",
     )
-    order(w1, "seed", "web", "alpha", "--wait")
+    order(alpha, "seed", "web", "alpha", "--wait")
     cluster.all_ready()
     order(w1, "move", "web", "beta", "--wait")
     order(w1, "stop", "batch")

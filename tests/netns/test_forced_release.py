@@ -310,7 +310,7 @@ def test_a_stop_that_fails_in_a_move_is_reported_everywhere_and_keeps_the_role_d
     cluster.must("beta", "move", "web", "beta")
     ledger.wait_told()
     assert "`failoverd clear web alpha`" in cluster.command("w1", "status")[1]
-    cluster.must("w1", "clear", "web", "alpha")
+    cluster.must("beta", "clear", "web", "alpha")
     assert cluster.holds_for(2 * cluster.promise, lambda: ledger.where() == ["alpha"])
     ledger.wait_told()
     ledger.mend("alpha")
@@ -325,7 +325,7 @@ def test_clear_ends_a_stop_that_can_never_succeed(make):
     cluster.boot()
     cluster.must("beta", "move", "web", "beta")
     cluster.wait_for(lambda: PROBLEM in cluster.command("w1", "status")[1], "w1 reports it")
-    cluster.must("w1", "clear", "web", "alpha")
+    cluster.must("beta", "clear", "web", "alpha")
     cluster.wait_up("web", "beta")
     cluster.wait_log("alpha", "resource app: now counts as down, because an operator ran")
     cluster.wait_for(lambda: cluster.command("w1", "status")[0] == 0, "all is well")
@@ -342,7 +342,7 @@ def test_a_repeated_clear_does_not_interrupt_the_check_that_it_waits_for(make):
     cluster.wait_for(lambda: PROBLEM in cluster.command("w1", "status")[1], "w1 reports it")
 
     def is_cleared():
-        cluster.command("w1", "clear", "web", "alpha")
+        cluster.command("beta", "clear", "web", "alpha")
         return "because an operator ran `failoverd clear`" in cluster.log("alpha")
 
     cluster.wait_for(is_cleared, "it counts as down", PATIENCE / 2)

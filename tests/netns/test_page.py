@@ -109,7 +109,7 @@ def test_planned_work_on_a_database_and_its_follower_raises_no_alarm(make, tmp_p
     cluster.start_all()
     cluster.settle()
     cluster.wait_for(lambda: cluster.status("w1").copy("db", "alpha")["driver_state"], "a status")
-    cluster.must("w1", "seed", "db", "alpha")
+    cluster.must("beta", "seed", "db", "alpha")
     wait_in_sync(cluster, "db", cluster.nodes, 30)
     beta = cluster.members["beta"]
     with browse(start_console(beta), tmp_path, beta.host) as page:

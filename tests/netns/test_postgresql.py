@@ -111,7 +111,7 @@ def test_a_rebuild_on_request_replaces_a_table_that_the_replica_has_lost(make):
     cluster.begin_writing()
     cluster.must("w1", "restart", ROLE, "--copy", "beta", timeout=PATIENCE)
     (cluster.data("beta") / cluster.sql("SELECT pg_relation_filepath('items')")[0]).unlink()
-    cluster.must("w1", "rebuild", ROLE, "beta", timeout=PATIENCE)
+    cluster.must("alpha", "rebuild", ROLE, "beta", timeout=PATIENCE)
     cluster.power_off("alpha")
     cluster.wait_up(ROLE, "beta", seen_by="beta", timeout=PATIENCE)
     assert cluster.count("beta") == 100 and cluster.ledger.violations(ADDRESS) == []

@@ -83,7 +83,7 @@ def test_an_unusable_record_may_still_run_until_it_is_cleared(scene, spoil):
     assert scene.events() == []
     wait_problem(cluster, "web may still run on alpha", "alpha", "w1")
     (scene.place / "up-alpha-data-1").unlink()
-    cluster.must("w1", "clear", "web", "alpha")
+    cluster.must("beta", "clear", "web", "alpha")
     cluster.wait_for(lambda: any("data start" in line for line in scene.events()), "web starts")
     wait_no_problem(cluster)
     assert not any("mta" in line for line in scene.events())
@@ -118,7 +118,7 @@ def test_an_address_that_cannot_be_removed_holds_up_no_other_role(scene):
     scene.wait("alpha mta start 1")
     wait_problem(cluster, "web may still run on alpha", "alpha", "w1")
     cluster.inside("alpha", ["ip", "address", "del", address, "dev", "eth0"])
-    cluster.must("w1", "clear", "web", "alpha")
+    cluster.must("beta", "clear", "web", "alpha")
     wait_no_problem(cluster)
 
 
@@ -155,7 +155,7 @@ def test_a_role_that_left_the_node_is_cleared_on_any_member(scene, edit):
     scene.reload("beta", "w1", "alpha")
     wait_problem(cluster, "may still run on alpha", "w1")
     assert "unknown role wed" in cluster.command("w1", "clear", "wed", "alpha")[2]
-    assert "web on alpha" in cluster.must("w1", "clear", "web", "alpha")
+    assert "web on alpha" in cluster.must("beta", "clear", "web", "alpha")
     wait_no_problem(cluster)
 
 
@@ -192,7 +192,7 @@ def test_an_optional_resource_that_cannot_be_stopped_blocks_only_a_release(scene
     cluster.must("w1", "move", "web", "beta")
     wait_problem(cluster, "web may still run on alpha", "w1")
     assert "beta db start 1" not in scene.events()
-    cluster.must("w1", "clear", "web", "alpha")
+    cluster.must("beta", "clear", "web", "alpha")
     scene.wait("beta app start 2")
     wait_no_problem(cluster)
 
@@ -200,7 +200,7 @@ def test_an_optional_resource_that_cannot_be_stopped_blocks_only_a_release(scene
 def test_an_edited_optional_resource_starts_once_its_old_version_is_cleared(scene):
     cluster = drop_optional(scene, scene.script("opt", 2, critical="no"))
     assert "alpha opt start 2" not in scene.events()
-    cluster.must("w1", "clear", "web", "alpha")
+    cluster.must("beta", "clear", "web", "alpha")
     scene.wait("alpha opt start 2")
     wait_no_problem(cluster)
     assert "alpha db TERM 1" not in scene.events()

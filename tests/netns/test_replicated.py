@@ -41,7 +41,7 @@ def test_an_isolated_primary_is_demoted_and_its_successor_waits_for_min_copies(m
     cluster.start_all()
     cluster.settle()
     cluster.wait_for(lambda: cluster.status("w1").copy("db", "alpha")["driver_state"], "a status")
-    cluster.must("w1", "seed", "db", "alpha")
+    cluster.must("beta", "seed", "db", "alpha")
     assert wait_in_sync(cluster, "db", cluster.nodes, 30) == "alpha"
     server = (tmp_path / "alpha.pid").read_text()
 

@@ -114,7 +114,7 @@ def test_a_primary_is_kept_aside_after_a_restore_that_nothing_recognizes(cluster
     cluster.power_on("alpha")
     wait_problem(cluster, f"{KEPT} alpha", *cluster.members)
     cluster.wait_in_sync()
-    cluster.must("w1", "clear", ROLE)
+    cluster.must("beta", "clear", ROLE)
     wait_healthy(cluster)
     assert has_kept_rows(cluster, "alpha", 100)
 
@@ -277,8 +277,22 @@ def test_a_stale_survivor_is_not_promoted_when_most_voters_have_lost_their_state
     wait_problem(cluster, "the data on beta is at replication position", "alpha")
     assert "move db NODE --accept-data-loss" in cluster.must("alpha", "seed", ROLE, "alpha")
     best, rows = ("alpha", 100) if data == "intact" else ("beta", 0)
-    cluster.must("w1", "move", ROLE, best, "--accept-data-loss")
+    cluster.must("beta", "move", ROLE, best, "--accept-data-loss")
     assert cluster.wait_in_sync() == best and cluster.count() == rows
+
+
+def test_a_seed_does_not_put_a_new_installation_over_a_database(make):
+    cluster = make(PostgresCluster)
+    server = ["pg_ctlcluster", cluster.version, "main"]
+    cluster.inside("alpha", [*server, "start"])
+    rows = "CREATE TABLE precious AS SELECT generate_series(1, 50000)"
+    cluster.inside("alpha", ["runuser", "-u", "postgres", "--", "psql", "-c", rows])
+    cluster.inside("alpha", [*server, "stop"])
+    cluster.boot()
+    code, _, err = cluster.command("beta", "seed", ROLE, "beta", timeout=PATIENCE)
+    assert code == 1 and "alpha may have user data" in err
+    cluster.seed("alpha")
+    assert "50000" in str(cluster.sql("SELECT count(*) FROM precious"))
 
 
 def test_a_role_continues_from_its_data_when_all_states_are_lost(cluster):

@@ -140,6 +140,19 @@ START_TEST(such_a_voter_contests_it)
 }
 END_TEST
 
+START_TEST(only_a_node_is_believed_about_a_force)
+{
+	struct puppets *p = puppets_running(B, SET_AB | SET_W, SET_AB | SET_W);
+	puppets_enter(p, SET_W, succession_forced(A, true), SET_A | SET_W);
+	puppets_beat(p, A_PROMISE);
+	ck_assert_uint_eq(p->disk.succession.id.force, 0);
+	puppets_enter(p, SET_A, succession_forced(A, true), SET_A | SET_W);
+	puppets_beat(p, A_MOMENT);
+	ck_assert_uint_ne(p->disk.succession.id.force, 0);
+	free(p);
+}
+END_TEST
+
 START_TEST(it_opens_a_promise_after_all_its_voters_were_heard_whole)
 {
 	struct puppets *p = maker(SET_ALL, SET_B);
@@ -306,6 +319,7 @@ int main(void)
 	    it_is_not_safe_while_the_generation_before_may_be_in_force,
 	    it_is_not_safe_if_a_named_voter_has_accepted_or_forgotten,
 	    such_a_voter_contests_it,
+	    only_a_node_is_believed_about_a_force,
 	    it_opens_a_promise_after_all_its_voters_were_heard_whole,
 	    no_vote_is_renewed_before_it_is_open,
 	    an_owner_that_hears_of_it_gives_up_at_once,

@@ -92,7 +92,7 @@ class Guests(Beacons, UnitCluster):
 
     def stop_by_hand(self, role):
         self.type("alpha", f"rm -f /run/stuck-{role}; systemctl stop {role}-work")
-        self.must("w1", "clear", role, "alpha")
+        self.must("beta", "clear", role, "alpha")
         self.wait_well()
 
 
@@ -269,7 +269,7 @@ def test_a_unit_that_has_lost_its_file_keeps_a_move_from_going_on(guests, remedy
         guests.wait_blocked("guest")
         if remedy == "clear":
             guests.systemctl("alpha", "stop", "guest-work")
-            guests.must("w1", "clear", "guest", "alpha")
+            guests.must("beta", "clear", "guest", "alpha")
             guests.wait_up("guest", "beta", timeout=30)
     finally:
         guests.type("alpha", "mv /srv/guest.service /etc/systemd/system; systemctl daemon-reload")

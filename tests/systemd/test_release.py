@@ -113,7 +113,7 @@ def test_a_stray_is_stopped_on_a_node_where_its_role_may_still_run(cluster):
         )
     assert "may still run on alpha" in cluster.command("w1", "status")[1]
     type_on_alpha(cluster, "rm stuck-guest work-guest")
-    cluster.must("w1", "clear", "web", "alpha")
+    cluster.must("beta", "clear", "web", "alpha")
 
 
 def test_the_owner_reports_the_failed_stop_of_a_role_that_only_its_own_file_has_dropped(cluster):

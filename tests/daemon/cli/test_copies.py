@@ -53,6 +53,11 @@ class Copies(Pair):
         self.file(node, "new.sed").write_text(script + "\n")
         self.file(node, "new.sed").rename(self.file(node, "sed"))
 
+    def install(self, node, user_data):
+        """Gives the node data without an id. The driver says `user_data` of it, unless it is ""."""
+        self.says(node, f"s/^id=$/user-data={user_data}/" * bool(user_data))
+        self.file(node, "id").write_text("\n")
+
     def becomes(self, node, state):
         return until(lambda: (copy := self.copy(node)).get("state") == state and copy, state)
 
@@ -100,7 +105,7 @@ def refusal(member, *words):
 @pytest.mark.ci
 def test_a_seed_says_what_it_does_and_every_member_shows_the_copies(pair):
     alpha, beta, w1 = pair.cluster.members
-    pair.file(beta, "id").write_text("\n")
+    pair.install(beta, user_data="no")
     pair.cluster.start()
     until(
         lambda: (
@@ -115,7 +120,7 @@ def test_a_seed_says_what_it_does_and_every_member_shows_the_copies(pair):
     assert "witness" in refusal(w1, "seed", "web", "w1")
     pair.logs(alpha, hint)
 
-    said = pair.must(w1, *example("seed db alpha --wait"))
+    said = pair.must(beta, *example("seed db alpha --wait"))
     assert said.startswith(
         "alpha: has no data: the role begins with an empty data set\n"
         "beta: gets a copy of the data from alpha; "
@@ -156,7 +161,8 @@ def test_status_gives_the_drivers_advice_for_writes_that_are_kept_in_the_copy(pa
 def test_a_terminal_asks_before_an_empty_copy_replaces_data(pair, tmp_path):
     pair.file(pair.beta, "id").write_text("\n")
     pair.start()
-    with Terminal(tmp_path, [BINARY, "seed", "web", "alpha", *pair.w1.options("run-dir")]) as tty:
+    command = [BINARY, "seed", "web", "alpha", "--accept-data-loss", *pair.beta.options("run-dir")]
+    with Terminal(tmp_path, command) as tty:
         until(lambda: "Begin without data?" in tty.shown(), "the question")
         tty.press("no", "Enter")
         until(tty.has_ended, "the end")
@@ -166,23 +172,23 @@ def test_a_terminal_asks_before_an_empty_copy_replaces_data(pair, tmp_path):
 def test_a_seed_that_fails_gives_the_reason_of_the_driver(pair):
     alpha, beta, w1 = pair.start().cluster.members
     pair.fault(alpha, "create", "echo no room on the disk; exit 1")
-    for member in alpha, w1:
+    for member in alpha, beta:
         assert re.search("create failed: .*no room", refusal(member, "seed", "web", "alpha"))
     pair.mend(alpha, "create")
     pair.fault(alpha, "start", "echo the port is in use; exit 1")
-    assert re.search("start failed: .*port is in use", refusal(w1, "seed", "web", "alpha"))
+    assert re.search("start failed: .*port is in use", refusal(beta, "seed", "web", "alpha"))
     pair.mend(alpha, "start")
     pair.says(beta, "s/state=.*/state=broken\\ndetail=set a password/")
     until(lambda: pair.copy(beta)["detail"], "the detail arrives")
-    assert "set a password" in refusal(w1, "seed", "web", "beta") and pair.calls(beta) == []
+    assert "set a password" in refusal(beta, "seed", "web", "beta") and pair.calls(beta) == []
     assert "web: the replicated data on beta is broken: set a password" in w1.status()["problems"]
     beta.end()
     pair.shows(w1, "beta +node +silent", "status")
-    assert "beta is unreachable; nothing was changed" in refusal(w1, "seed", "web", "beta")
-    assert "beta may have data of web" in refusal(w1, "seed", "web", "alpha")
+    assert "beta is unreachable; nothing was changed" in refusal(alpha, "seed", "web", "beta")
+    assert "beta may have data of web" in refusal(alpha, "seed", "web", "alpha")
     assert pair.copy(beta)["state"] == "unknown"
     assert pair.role()["replication"]["outage"].endswith("waits to learn what data is on beta")
-    pair.must(w1, "seed", "web", "alpha", "--accept-data-loss")
+    pair.must(alpha, "seed", "web", "alpha", "--accept-data-loss")
 
 
 @pytest.mark.ci
@@ -190,11 +196,11 @@ def test_a_seed_overrules_data_of_an_earlier_one_only_if_the_loss_is_accepted(pa
     for node in pair.cluster.nodes:
         pair.file(node, "id").write_text("0000abcd\n")
     alpha, beta, w1 = pair.start().cluster.members
-    assert "beta has data of web" in refusal(w1, "seed", "web", "alpha")
+    assert "beta has data of web" in refusal(beta, "seed", "web", "alpha")
     assert "data on alpha and beta" in pair.role()["replication"]["outage"]
     assert pair.calls(alpha) == pair.calls(beta) == []
-    pair.must(w1, "seed", "web", "alpha", "--accept-data-loss", "--wait")
-    assert "already seeded" in pair.must(w1, "seed", "web", "beta", "--accept-data-loss")
+    pair.must(beta, "seed", "web", "alpha", "--accept-data-loss", "--wait")
+    assert "already seeded" in pair.must(beta, "seed", "web", "beta", "--accept-data-loss")
 
 
 def test_a_role_waits_for_the_newest_copy_until_the_loss_is_accepted(pair):
@@ -228,13 +234,13 @@ def test_a_role_waits_for_the_newest_copy_until_the_loss_is_accepted(pair):
     )
     assert pair.calls(beta, "create") == []
     assert (
-        pair.must(w1, *command, "--wait")
+        pair.must(beta, *command, "--wait")
         == plan + "web continues from the copy of its data on beta\n"
     )
     assert pair.is_primary(beta)
     pair.shows(
         beta,
-        r"; a loss of data was accepted by \w+, on w1",
+        r"; a loss of data was accepted by \w+, on beta",
         "why",
         "web",
         *beta.options("state-dir"),
@@ -251,10 +257,10 @@ def test_a_role_waits_for_the_newest_copy_until_the_loss_is_accepted(pair):
     until(
         lambda: (
             {
-                "seeded w1",
+                "seeded beta",
                 "copy-in-sync beta",
                 "copy-stale beta",
-                "data-loss-accepted w1",
+                "data-loss-accepted beta",
                 "copy-in-sync alpha",
             }
             <= set(notices.read_text().splitlines())
@@ -382,7 +388,7 @@ def test_a_backup_becomes_the_data_of_the_role(pair):
     assert "ALL DATA IS LOST" in pair.must(
         w1, "move", "web", "beta", "--accept-data-loss", "--dry-run"
     )
-    pair.must(w1, "move", "web", "alpha", "--accept-data-loss")
+    pair.must(beta, "move", "web", "alpha", "--accept-data-loss")
     pair.in_sync(alpha)
 
 
@@ -494,7 +500,7 @@ def test_a_copy_beyond_those_wanted_is_no_alarm_and_can_be_moved_to(cluster):
     cluster.members.append(gamma)
     cluster.config.write_text(cluster.config.read_text() + gamma.section())
     pair = Copies(cluster).write(nodes="alpha, beta, gamma").start()
-    pair.must(pair.w1, "seed", "web", "alpha", "--wait")
+    pair.must(pair.alpha, "seed", "web", "alpha", "--wait")
     pair.shows(pair.w1, r"(?s): healthy\n.* following, 0.0s", "status")
     assert "web runs on all of its nodes" in pair.must(pair.w1, "rehearse", "web")
 
@@ -560,7 +566,7 @@ def test_a_role_with_more_nodes_than_its_driver_supports_is_not_seeded(cluster):
     assert checked.returncode != DONE and why in " ".join(checked.stdout.split()), checked
     cluster.start()
     pair.shows(pair.w1, f"alpha is broken: {why}", "status")
-    assert why in refusal(pair.w1, "seed", "web", "alpha")
+    assert why in refusal(pair.alpha, "seed", "web", "alpha")
     assert set(pair.verbs(pair.alpha)) <= {"status"}
 
 
@@ -599,20 +605,22 @@ def test_a_driver_gets_a_new_state_id_only_when_the_state_is_lost(pair):
 @pytest.mark.ci
 def test_a_replica_is_rebuilt_on_request_and_the_primary_is_not(pair):
     pair.start().seed()
-    refused = pair.w1.ask("rebuild", "web", "alpha")
+    refused = pair.alpha.ask("rebuild", "web", "alpha")
     assert refused.returncode == REFUSED and "alpha has the primary" in refused.stderr
     pair.fault(pair.beta, "rebuild", "once $1; echo the disk is full; exit 1")
-    failed = pair.w1.ask("rebuild", "web", "beta")
+    failed = pair.alpha.ask("rebuild", "web", "beta")
     assert failed.returncode == REFUSED and "rebuild failed: the disk is full" in failed.stderr
     pair.in_sync(pair.alpha)
-    assert "no other node can take role web over" in pair.must(pair.w1, *example("rebuild db beta"))
+    assert "no other node can take role web over" in pair.must(
+        pair.alpha, *example("rebuild db beta")
+    )
     assert pair.copy(pair.beta)["state"] == "in-sync"
     assert pair.calls(pair.beta, "rebuild")[1:] == ["rebuild|command|alpha|"] * 2
 
 
 def test_the_plan_of_a_reload_names_the_rebuild_that_it_aborts(pair):
     pair.fault(pair.beta, "rebuild", "sleep 100")
-    pair.start().must(pair.w1, "seed", "web", "alpha")
+    pair.start().must(pair.alpha, "seed", "web", "alpha")
     until(lambda: pair.copy(pair.beta)["state"] == "rebuilding", "the rebuild has begun")
 
     def plan(member):
@@ -624,7 +632,7 @@ def test_the_plan_of_a_reload_names_the_rebuild_that_it_aborts(pair):
 
 def test_a_rebuild_that_would_hold_up_all_writes_is_refused(pair):
     pair.write("min_copies = 2\n").start().seed()
-    refused = pair.w1.ask("rebuild", "web", "beta")
+    refused = pair.alpha.ask("rebuild", "web", "beta")
     assert refused.returncode == REFUSED and "lower min_copies" in refused.stderr
     assert len(pair.calls(pair.beta, "rebuild")) == 1
 
@@ -663,7 +671,7 @@ def test_a_restarted_replica_is_still_stopped_with_its_daemon(pair):
 def test_a_rebuild_that_keeps_failing_pauses_for_longer_than_it_has_run(pair):
     now = 'cut -d" " -f1 /proc/uptime >>"$it.times"'
     pair.fault(pair.beta, "rebuild", f"{now}; sleep 2; {now}; echo no space; exit 1")
-    pair.start().must(pair.w1, "seed", "web", "alpha")
+    pair.start().must(pair.alpha, "seed", "web", "alpha")
     until(lambda: pair.read(pair.beta, "times").count("\n") >= 5, "the third attempt")
     times = list(map(float, pair.read(pair.beta, "times").split()))
     assert times[4] - times[3] >= 3.9

@@ -68,7 +68,7 @@ class Pair:
         return self
 
     def seed(self):
-        self.must(self.w1, "seed", "web", "alpha")
+        self.must(self.beta, "seed", "web", "alpha")
         return self.in_sync(self.alpha)
 
     def must(self, member, *words):
@@ -321,7 +321,7 @@ def test_an_operator_clears_a_primary_that_gives_no_status(pair):
     pair.fault(pair.alpha, "status", "echo no answer; exit 1")
     pair.logs(pair.alpha, "resource db: may still run here")
     assert not pair.calls(pair.beta, "promote")
-    pair.must(pair.w1, "clear", "web", "alpha")
+    pair.must(pair.beta, "clear", "web", "alpha")
     pair.cluster.owned("beta")
 
 
@@ -370,7 +370,7 @@ def test_a_verb_that_hangs_is_killed(pair, name, verb):
 def test_a_seed_fails_if_create_hangs_and_a_shutdown_kills_the_server_if_stop_does(pair):
     pair.write("start_timeout = 2s\nstop_timeout = 2s\n").start()
     pair.fault(pair.alpha, "create", 'once "$1"; hang')
-    assert pair.w1.ask("seed", "web", "alpha").returncode == REFUSED
+    assert pair.beta.ask("seed", "web", "alpha").returncode == REFUSED
     pair.logs(pair.alpha, "create failed: took longer than 2s")
     pair.seed().fault(pair.beta, "stop", "hang")
     assert pair.beta.end() == DONE
@@ -381,7 +381,7 @@ def test_a_rebuild_runs_as_long_as_it_prints_and_is_journalled(pair):
     pair.file(pair.beta, "id").write_text("0000beef\n")
     pair.fault(pair.beta, "rebuild", "for i in $(seq 15); do echo copying; sleep 0.2; done")
     pair.write("start_timeout = 2s\n").start()
-    pair.must(pair.w1, "seed", "web", "alpha", "--accept-data-loss")
+    pair.must(pair.beta, "seed", "web", "alpha", "--accept-data-loss")
     until(lambda: pair.copy(pair.beta)["detail"] == "rebuild: copying", "the witness shows it")
     pair.in_sync(pair.alpha)
     assert pair.verbs(pair.beta) == ["rebuild", "start", "follow"]
@@ -408,7 +408,7 @@ def test_a_rebuild_that_has_only_stopped_the_server_is_not_journalled_as_done(pa
 @pytest.mark.ci
 def test_a_rebuild_outlasts_only_a_reload_of_the_primary(pair):
     pair.fault(pair.beta, "rebuild", "hang")
-    pair.start().must(pair.w1, "seed", "web", "alpha")
+    pair.start().must(pair.beta, "seed", "web", "alpha")
     first = pair.hangs(pair.beta)
     pair.reload(pair.alpha)
     until(lambda: pair.copy(pair.alpha)["state"] == "primary", "alpha is back")
@@ -427,7 +427,7 @@ def test_a_rebuild_outlasts_only_a_reload_of_the_primary(pair):
 
 def test_a_verb_without_effect_is_repeated_ever_more_slowly_and_its_reason_is_shown(pair):
     pair.fault(pair.beta, "follow", 'date +%s.%N >>beta.times; echo "no route" >&2; exit 1')
-    pair.start().must(pair.w1, "seed", "web", "alpha")
+    pair.start().must(pair.beta, "seed", "web", "alpha")
     until(lambda: len(pair.read(pair.beta, "times").split()) >= 7, "seven attempts")
     times = list(map(float, pair.read(pair.beta, "times").split()))
     assert times[6] - times[5] >= 0.8
@@ -642,7 +642,7 @@ def test_a_role_that_was_stopped_for_the_change_is_seeded_and_started(pair):
     pair.must(pair.w1, "stop", "web")
     pair.write().reload()
     until(lambda: pair.copy(pair.alpha).get("driver_state"), "its driver has answered")
-    pair.must(pair.w1, "seed", "web", "alpha")
+    pair.must(pair.beta, "seed", "web", "alpha")
     pair.must(pair.w1, "start", "web")
     pair.in_sync(pair.alpha)
 
@@ -691,7 +691,7 @@ def test_a_secret_file_does_not_hide_the_reason_of_a_failure(pair):
     secret.chmod(0o600)
     pair.fault(pair.beta, "rebuild", "echo wrong password; exit 1")
     pair.write(f"secret_files = FAILOVERD_SECRET={secret}\n").start()
-    pair.must(pair.w1, "seed", "web", "alpha")
+    pair.must(pair.beta, "seed", "web", "alpha")
     until(lambda: "wrong password" in pair.copy(pair.beta)["text"], "the status quotes it")
     pair.logs(pair.beta, "wrong password")
 
@@ -720,7 +720,7 @@ def test_the_secret_is_the_same_on_all_nodes_and_is_shown_nowhere(pair):
         pair.fault(node, "start", 'echo "$FAILOVERD_SECRET" | tee $it.secret')
         pair.fault(node, "status", 'echo "detail=with $FAILOVERD_SECRET"')
     pair.fault(pair.beta, "follow", 'echo "refused: $FAILOVERD_SECRET"; exit 1')
-    pair.start().must(pair.w1, "seed", "web", "alpha")
+    pair.start().must(pair.beta, "seed", "web", "alpha")
     pair.logs(pair.beta, "follow failed")
     secret = pair.read(pair.alpha, "secret").strip()
     assert len(secret) == 32 and secret == pair.read(pair.beta, "secret").strip()

@@ -111,6 +111,6 @@ def test_the_driver_of_one_role_does_not_get_the_secret_of_another(pair):
         f"type = replicated\ndriver = {other}/driver\nparam.root = {other}\n{USER}{QUICK}"
     )
     first = common_secret(pair.start().seed())
-    pair.must(pair.w1, "seed", "shop", "alpha", "--wait")
+    pair.must(pair.beta, "seed", "shop", "alpha", "--wait")
     pair.root = other
     assert common_secret(pair) != first

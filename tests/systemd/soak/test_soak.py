@@ -344,7 +344,7 @@ class Soak(Careless, Campaign):
         self.cluster.run_script(self.primary, f"{self.cluster.tool} --type=diff backup")
 
     def rebuild(self):
-        self.must(self.anybody(), "rebuild", ROLE, self.replica)
+        self.must(self.replica, "rebuild", ROLE, self.replica)
 
     def move_web(self):
         self.must(self.anybody(), "move", WEB, self.other(self.web), "--wait")
