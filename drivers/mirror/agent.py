@@ -14,7 +14,7 @@ import time
 import driver
 from driver import Failure
 
-from . import inventory, mark, programs, replica
+from . import changes, inventory, mark, programs, replica
 from .local import Received
 from .mark import CONTROL, MARK, NONE, PEERS, Mark
 from .watch import Watch
@@ -32,6 +32,13 @@ PATIENCE_S = 5
 
 def milliseconds() -> int:
     return time.clock_gettime_ns(time.CLOCK_BOOTTIME) // 10**6
+
+
+def modified_at(path: str) -> int:
+    try:
+        return os.stat(path).st_mtime_ns
+    except FileNotFoundError:
+        return 0
 
 
 def is_disk_full() -> bool:
@@ -90,6 +97,7 @@ class Term:
         self.name = os.urandom(8).hex()
         self.former = f"{NONE if before.is_dirty else before.term} {before.position}"
         self.origin = milliseconds() - before.position - 1
+        self.calendar = changes.Calendar(self.origin, before.position + 1, modified_at(MARK))
         self.last: "int | None" = None
         self.is_over = asyncio.Event()
         self.followers: dict[str, Follower] = {}
@@ -102,6 +110,17 @@ class Term:
         """Ends the term, at a last position higher than that of any pass in progress."""
         self.last = self.last or self.position() + 1
         self.is_over.set()
+
+    async def list_changes(self, position: int, writer: asyncio.StreamWriter) -> None:
+        search = asyncio.create_task(
+            asyncio.to_thread(changes.since, self.calendar.earliest(position))
+        )
+        while not (await asyncio.wait([search], timeout=RETRY_S))[0]:
+            writer.write(b"change - 0 0\n")
+        for name, size, modified in search.result():
+            writer.write(f"change {os.fsencode(name).hex()} {size} {modified}\n".encode())
+            await writer.drain()
+        writer.write(b"change end 0 0\n")
 
     async def drain(self) -> None:
         """Waits until the replicas have made their last pass, or no longer make progress."""
@@ -304,8 +323,10 @@ class Agent:
     async def receive(self, source: replica.Source) -> None:
         self.watch.end()
         try:
+            stored_at = modified_at(MARK)
+            idle_at = max(stored_at, modified_at(inventory.FILE))
             driver.remove(inventory.FILE)
-            received = await asyncio.to_thread(Received)
+            received = await asyncio.to_thread(Received, stored_at, idle_at)
             while self.is_pulling:
                 await self.make_pass(source, received)
         finally:
@@ -314,7 +335,7 @@ class Agent:
     async def make_pass(self, source: replica.Source, received: Received) -> None:
         position = await source.next_pass()
         self.check_place()
-        has_changed = await replica.fetch(source, received)
+        has_changed = await replica.fetch(source, received, self.present())
         self.position, self.trouble = position, None
         if has_changed or self.mark.term != source.term:  # an idle copy writes nothing
             await self.store(source.term, position, is_dirty=False)
@@ -382,8 +403,11 @@ class Agent:
         while not term.last or follower.confirmed != term.last:
             self.check_place()
             began = time.monotonic()
-            writer.write(f"pass {term.position()}\n".encode())
-            position, has_changed = await replica.expect(reader, "have", 2, None)
+            writer.write(f"pass +{term.position()}\n".encode())
+            if (words := await replica.read_words(reader, None))[0] == "since":
+                await term.list_changes(int(*replica.operands(words, "since", 1)), writer)
+                words = await replica.read_words(reader, None)
+            position, has_changed = replica.operands(words, "have", 2)
             follower.confirmed, follower.pass_s = int(position), time.monotonic() - began
             if has_changed == "1" and not term.last:  # so that earlier backups look older
                 await self.store(term.name, term.position(), is_dirty=True)

@@ -50,3 +50,16 @@ def read() -> "Mark | None":
 def has_files() -> bool:
     with os.scandir() as entries:
         return any(entry.name not in IGNORED for entry in entries)
+
+
+def has_more_than_directories(top: str = ".") -> bool:
+    """Returns whether there is more than the empty directories that a package makes."""
+    try:
+        with os.scandir(top) as entries:
+            return any(
+                not entry.is_dir(follow_symlinks=False) or has_more_than_directories(entry.path)
+                for entry in entries
+                if top != "." or entry.name not in IGNORED
+            )
+    except (OSError, RecursionError):
+        return True

@@ -54,9 +54,9 @@ def stunnel() -> str:
 
 
 def memory_file(stack: contextlib.ExitStack, text: str) -> int:
-    file = stack.enter_context(open(os.memfd_create("settings"), "w+", encoding="utf-8"))
+    file = stack.enter_context(open(os.memfd_create("settings"), "w+b"))
     os.fchmod(file.fileno(), 0o600)
-    file.write(text)
+    file.write(os.fsencode(text))
     file.seek(0)
     return file.fileno()
 
@@ -228,7 +228,6 @@ def sending_progress() -> set[str]:
 
 def pass_options(replaced: str, suffix: str, is_thorough: bool) -> "Iterator[str]":
     yield from (
-        "--recursive",
         "--links",
         "--perms",
         "--times",
@@ -238,7 +237,6 @@ def pass_options(replaced: str, suffix: str, is_thorough: bool) -> "Iterator[str
         "--xattrs",
         "--hard-links",
         "--one-file-system",
-        "--delete-delay",
         "--force",
         "--fsync",
         f"--exclude=/{OWN}",
@@ -282,11 +280,16 @@ def sync_directories(names: set[str]) -> None:
 
 
 async def fetch_files(
-    source: "Source", replaced: str, suffix: str = "", is_thorough: bool = False
+    source: "Source",
+    replaced: str,
+    suffix: str = "",
+    is_thorough: bool = False,
+    only: "set[str] | None" = None,
 ) -> set[str]:
     """Runs one rsync pass, and flushes it to disk. Returns the names of what it changed.
 
-    Files that the pass replaces or deletes go to the directory `replaced`.
+    Files that the pass replaces or deletes go to the directory `replaced`. A pass can be limited
+    to the files in `only`.
     """
     node, term = source.node, source.term
     await asyncio.to_thread(shutil.rmtree, TEMPORARY, ignore_errors=True)
@@ -294,10 +297,17 @@ async def fetch_files(
     with contextlib.ExitStack() as stack:
         command, descriptors = tunnel(stack, client_settings(source.path))
         shell = f"--rsh=/bin/sh -c 'exec {' '.join(command)}'"  # drops rsync's arguments
-        options = pass_options(replaced, suffix, is_thorough)
+        options = [*pass_options(replaced, suffix, is_thorough)]
+        names = DEVNULL
+        if only is None:
+            options += "--recursive", "--delete-delay"
+        else:  # without "./", a name that begins with "#" would be a comment
+            names = memory_file(stack, "".join(f"./{name}\0" for name in only))
+            options += "--files-from=-", "--from0", "--ignore-missing-args"
         async with running(
             [find("rsync"), shell, *options, f"{node}::{term}/", "."],
             descriptors,
+            stdin=names,
             stdout=PIPE,
             stderr=PIPE,
         ) as child:

@@ -3,9 +3,15 @@
 
 hello NODE ID
                     primary TERM FORMER_TERM END_OF_FORMER_TERM     or: refused REASON
-                    pass POSITION
+                    pass +POSITION
+since POSITION
+                    change NAME SIZE TIME                           for each file; see changes.py
+                    change end 0 0
 have POSITION CHANGED
                     pass ...
+
+A primary of 0.10.0 sends no "+", and is not asked for changes. A replica of 0.10.0 reads the "+" as
+part of the number. NAME is hexadecimal; "-" in its place only shows that the primary is alive.
 """
 
 import asyncio
@@ -40,15 +46,24 @@ def interval() -> float:
     return float(text)
 
 
-async def expect(
-    reader: asyncio.StreamReader, word: str, count: int, timeout: "float | None"
-) -> list[str]:
-    """Reads a line that begins with `word`, and returns its other words."""
+async def read_words(reader: asyncio.StreamReader, timeout: "float | None") -> list[str]:
+    """Returns the words of the next line, or one empty word if none comes."""
     try:
         line = await asyncio.wait_for(reader.readline(), timeout)
     except (asyncio.TimeoutError, ValueError, ConnectionError):
         line = b""
-    first, *rest = line.decode("ascii", errors="replace").split() or [""]
+    return line.decode("ascii", errors="replace").split() or [""]
+
+
+async def expect(
+    reader: asyncio.StreamReader, word: str, count: int, timeout: "float | None"
+) -> list[str]:
+    """Reads a line that begins with `word`, and returns its other words."""
+    return operands(await read_words(reader, timeout), word, count)
+
+
+def operands(words: list[str], word: str, count: int) -> list[str]:
+    first, *rest = words
     if first == "refused":
         raise Failure(" ".join(rest))
     if first != word or len(rest) != count:
@@ -68,6 +83,7 @@ class Source:
     ) -> None:
         self.node, self.path, self.reader, self.writer = node, path, reader, writer
         self.term, self.former, self.end = NONE, NONE, 0
+        self.lists_changes = False
 
     async def expect(self, word: str, count: int, timeout: "float | None") -> list[str]:
         try:
@@ -81,7 +97,23 @@ class Source:
 
     async def next_pass(self) -> int:
         """Waits until the primary announces a pass, and returns the position of that pass."""
-        return int(*await self.expect("pass", 1, interval() + ANSWER_S))
+        (position,) = await self.expect("pass", 1, interval() + ANSWER_S)
+        self.lists_changes = position.startswith("+")
+        return int(position)
+
+    def knows_changes_since(self, mark: Mark) -> bool:
+        """The primary cannot date the positions of a former term, except for the last."""
+        return mark.term == self.term or mark.position == self.end
+
+    async def changes_since(self, position: int) -> list[tuple[str, int, int]]:
+        changes: list[tuple[str, int, int]] = []
+        if not self.lists_changes:
+            return changes
+        self.writer.write(f"since {position}\n".encode())
+        while (words := await self.expect("change", 3, ANSWER_S))[0] != "end":
+            if words[0] != "-":
+                changes.append((os.fsdecode(bytes.fromhex(words[0])), int(words[1]), int(words[2])))
+        return changes
 
     def confirm(self, position: int, has_changed: bool) -> None:
         self.writer.write(f"have {position} {has_changed:d}\n".encode())
@@ -106,21 +138,34 @@ async def source_at(node: str, data_id: str) -> "AsyncIterator[Source]":
             return
 
 
-async def fetch(source: Source, received: "Received") -> bool:
-    """Runs an ordinary pass. Returns whether it changed anything."""
+async def receive(
+    source: Source, received: "Received", is_thorough: bool, only: "set[str] | None" = None
+) -> bool:
+    """Runs rsync once. Returns whether it changed anything."""
     try:
-        changed = await programs.fetch_files(source, REPLACED)
+        changed = await programs.fetch_files(source, REPLACED, is_thorough=is_thorough, only=only)
     except Failure:
         await asyncio.to_thread(received.save_others, REPLACED)
         raise
-    if has_changed := bool(changed):
+    if changed:
         await asyncio.to_thread(received.save_others, REPLACED)
         await asyncio.to_thread(received.add, changed)
+    return bool(changed)
+
+
+async def fetch(source: Source, received: "Received", present: Mark) -> bool:
+    """Runs an ordinary pass on a copy with this mark. Returns whether the mark has to be stored."""
+    changes = await source.changes_since(present.position)
+    doubted = await asyncio.to_thread(received.find_doubted, changes)
+    if doubted:
+        await receive(source, received, is_thorough=True, only=doubted)
+    has_changed = await receive(source, received, not source.knows_changes_since(present))
+    await asyncio.to_thread(received.add, doubted)
     # If all files vanished at once, keep them aside: that is more likely an accident than intended.
     if has_changed and not has_files() and os.path.isdir(REPLACED) and os.listdir(REPLACED):
         os.renames(REPLACED, aside.name(OWN, is_foreign=False) + aside.DELETED)
         await asyncio.to_thread(aside.prune, OWN, aside.DELETED, MAX_DELETIONS)
-    return has_changed
+    return has_changed or bool(doubted)
 
 
 async def rebuild(

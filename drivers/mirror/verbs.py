@@ -124,7 +124,9 @@ def status() -> "Mapping[str, object]":
             "position": found.position,
             "durable": found.position,
         }
-    return {"state": "stopped" if not found and mark.has_files() else "empty"}
+    if found or not mark.has_files():
+        return {"state": "empty"}
+    return {"state": "stopped", "user-data": driver.user_data(mark.has_more_than_directories())}
 
 
 def order(verb: str) -> None:

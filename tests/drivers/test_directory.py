@@ -84,7 +84,7 @@ def test_the_first_copy_keeps_what_is_there_and_the_second_keeps_its_own_aside(m
     assert alpha.status() == {"state": "empty", "mode": "async"}
     alpha.put(both="alpha", ours="1")
     beta.put(both="beta!", theirs="2")
-    assert beta.status() == {"state": "stopped", "mode": "async"}
+    assert beta.status() == {"state": "stopped", "mode": "async", "user-data": "yes"}
     assert sorted(os.listdir(beta.data)) == ["both", "theirs"]
     alpha.seed()
     beta.join(alpha)
@@ -120,6 +120,101 @@ def test_a_confirmed_position_covers_all_that_was_written_before(make):
         os.utime(alpha.data / "first", ns=(0, 10**18 + turn))
         beta.catch_up(alpha)
         assert beta.files() == {"first": str(turn)}
+
+
+def rewrite(path, text):
+    """Changes a file in place, and leaves its size and time as they were."""
+    before = path.stat()
+    assert len(text) == before.st_size
+    path.write_text(text)
+    os.utime(path, ns=(before.st_atime_ns, before.st_mtime_ns))
+
+
+def test_empty_directories_are_no_user_data(make):
+    alpha = make("alpha")
+    (alpha.data / "uploads/tmp").mkdir(parents=True)
+    give(alpha.data, alpha.user)
+    assert alpha.status()["user-data"] == "no"
+    (alpha.data / "uploads/tmp/link").symlink_to(".")
+    assert alpha.status()["user-data"] == "yes"
+
+
+@pytest.mark.ci
+def test_a_change_that_keeps_size_and_time_is_copied(make):
+    alpha, beta = pair(make)
+    (alpha.data / "below").mkdir()
+    names = "#odd *\n[name]\udcff", "below/file", "first"
+    alpha.put(**dict.fromkeys(names, "1"))
+    os.link(alpha.data / "first", alpha.data / "link")
+    beta.catch_up(alpha)
+    for text in "23":
+        for name in names:
+            rewrite(alpha.data / name, text)
+        beta.catch_up(alpha)
+        assert beta.files() == dict.fromkeys([*names, "link"], text)
+        assert (beta.data / "first").samefile(beta.data / "link")
+    assert beta.aside() == []
+
+
+@pytest.mark.parametrize("when", ["disconnected", "last pass", "after a move", "former term"])
+def test_a_change_that_keeps_size_and_time_is_copied_later(make, when):
+    alpha, beta = pair(make, interval=NEVER)
+    if when in ("disconnected", "former term"):
+        beta.run("follow", PRIMARY="")
+    if when == "after a move":
+        alpha.run("demote", REASON="move")
+        beta.run("promote")
+        alpha, beta = beta, alpha
+    rewrite(alpha.data / "first", "2")
+    if when in ("last pass", "former term"):
+        alpha.run("demote", REASON="move")
+    if when == "former term":
+        alpha.run("promote")
+    if when != "last pass":
+        beta.run("follow", PRIMARY=alpha.name)
+        until(lambda: beta.files() == {"first": "2"}, "the one pass copies it")
+    assert beta.files() == {"first": "2"} and beta.aside() == []
+
+
+@pytest.mark.parametrize("is_stopped", [False, True])
+def test_a_write_on_a_replica_that_keeps_size_and_time_is_undone_and_kept(make, is_stopped):
+    alpha, beta = pair(make, interval=1)
+    beta.catch_up(alpha)
+    if is_stopped:
+        beta.run("stop")
+    else:
+        beta.signal(signal.SIGSTOP)
+    rewrite(beta.data / "first", "x")
+    if is_stopped:
+        beta.run("start")
+        beta.follow(alpha)
+    else:
+        beta.signal(signal.SIGCONT)
+    until(lambda: beta.aside() == [{"first": "x"}], "the write is kept")
+    assert beta.files() == {"first": "1"}
+
+
+def test_each_version_that_is_written_on_a_replica_is_kept(make):
+    alpha, beta = pair(make)
+    for name, text in ("note", "a"), ("note", "b"), ("note", "b"), ("note/below", "c"):
+        new = beta.top / "new"
+        (new / name).parent.mkdir(parents=True, exist_ok=True)
+        (new / name).write_text(text)
+        give(new, beta.user)
+        (new / "note").rename(beta.data / "note")
+        until(lambda: not (beta.data / "note").exists(), "the next pass")
+        beta.catch_up(alpha)
+    assert beta.aside() == [{"note": "a", "note.~1~": "b", "note.~2~/below": "c"}]
+
+
+def test_only_the_port_on_the_address_of_the_node_is_opened(make):
+    for node in pair(make):
+        until(node.listens, "stunnel listens")
+        own = tuple(f"pid={pid}," for pid in node.processes())
+        sockets = subprocess.check_output(["ss", "-Hlnptu"], text=True).splitlines()
+        opened = [line.split()[4] for line in sockets if any(pid in line for pid in own)]
+        assert opened == [f"{node.address}:{PORT}"]
+        assert (node.data / ".failoverd").stat().st_mode & 0o077 == 0
 
 
 def test_checksums_find_a_change_that_keeps_size_and_time(make):
