@@ -87,7 +87,7 @@ static const struct shipped {
     {"directory", "", "checksum, interval, path, port", {"path", ""}},
     {"drbd",
      "root",
-     "disk, filesystem, minor, network, port, rate, snapshots, timeout",
+     "disk, filesystem, minor, network, port, rate, snapshots, timeout, tls",
      {"disk", ""}},
     {"mariadb",
      "mysql",
@@ -241,6 +241,16 @@ static bool has_unknown_parameter(const struct subject *on, struct evidence *evi
 		return true;
 	}
 	return false;
+}
+
+/* This is no error, so that a role from before this rule keeps running. The driver refuses to seed
+ * a new role. */
+static bool sends_clear_text_unasked(const struct subject *on, struct evidence *evidence)
+{
+	const struct config_resource *resource = resource_of(on);
+	(void)evidence;
+	return has_driver(resource, "drbd") &&
+	       strcmp(option_find(&resource->parameters, "tls", ""), "no") != 0;
 }
 
 /* max_lag must exceed two status intervals, because only a later status shows that a replica has
@@ -405,6 +415,10 @@ const struct rule replicated_rules[] = {
     {RULE_ERROR, has_unknown_parameter, .a = IN_RESOURCE, .keys = {{SECTION_RESOURCE, "driver"}},
      .sentence =
          "{a}: param.{x} is not a parameter of this replication driver; expected one of {y}"},
+    {RULE_WARNING, sends_clear_text_unasked, .a = IN_RESOURCE,
+     .keys = {{SECTION_RESOURCE, "driver"}},
+     .sentence = "{a}: DRBD replicates in clear text, so a new role is not seeded; use a direct "
+                 "link or a tunnel, and add this line: param.tls = no"},
     {RULE_ERROR, lag_cannot_be_measured, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "max_lag"}, {SECTION_RESOURCE, "status_interval"}},
      .sentence = "{a}: max_lag must be more than twice status_interval, or every replica would "

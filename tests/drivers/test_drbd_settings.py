@@ -38,11 +38,19 @@ def make_starter(tmp_path):
         copy.run("start", **variables)
         return (tmp_path / "attach").read_text().replace(str(tmp_path), "/dev")
 
+    started.copy = copy
     return started
 
 
 def test_the_settings_are_those_of_the_golden_file(started):
     golden.check("drbd", {"resource": started()})
+
+
+@pytest.mark.parametrize("variables", [{}, {"PARAM_tls": "yes"}])
+def test_a_new_role_needs_the_written_choice_of_clear_text(started, tmp_path, variables):
+    assert started.copy.attempt("create", DATA_ID="0badcafe", **variables) == 1
+    assert "param.tls = no" in started.copy.output
+    assert not (tmp_path / "attach").exists()
 
 
 def test_drbd_is_told_to_acknowledge_only_what_both_disks_have(started):
@@ -72,7 +80,8 @@ def test_a_primary_without_a_peer_listens_anew_when_the_secret_changes(tmp_path)
     (tmp_path / "run/drbd").mkdir(parents=True)
     for suffix in "res", "promoted":
         (tmp_path / f"run/drbd/failoverd-data.{suffix}").touch()
-    host = f"""mount --bind {tmp_path}/run /run; mount -t tmpfs none /proc; : >/proc/drbd
+    host = f"""mount --bind {tmp_path}/run /run; mount -t tmpfs none /proc
+        echo version: 9 >/proc/drbd
         PATH={tmp_path}:{BARE["PATH"]} exec "$0" "$@" """
     copy = Copy(
         "drbd",

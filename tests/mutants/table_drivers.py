@@ -82,8 +82,8 @@ DRIVERS = [
     Mutant(
         "drbd-protocol-a",
         "drivers/drbd",
-        "protocol C;",
-        "protocol A;",
+        '"protocol": "C",',
+        '"protocol": "A",',
         "a write is on both disks before it is acknowledged",
         by("drbd_settings", "drbd_is_told_to_acknowledge_only_what_both_disks_have"),
     ),

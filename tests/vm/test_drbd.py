@@ -60,6 +60,7 @@ class Node:
             "RESOURCE": "data",
             "SECRET": 'a "secret',
             "PARAM_disk": DISK,
+            "PARAM_tls": "no",
             **variables,
         }
         words = " ".join(f"FAILOVERD_{name}='{value}'" for name, value in variables.items())
@@ -187,6 +188,30 @@ def test_wrong_secret_is_refused(blank):
     assert beta.attempt("rebuild", PRIMARY="alpha", SECRET="wrong") != 0
     assert beta.run("status")["state"] == "empty"
     assert "replica.beta" not in alpha.run("status")
+
+
+def test_the_secret_is_in_no_argument_and_the_settings_are_those_of_drbdadm(blank):
+    alpha, beta = blank
+    tool, conf = "/usr/lib/drbd/drbdsetup-84", "/run/drbd/failoverd-data.res"
+    for node in blank:
+        node.must(
+            f"mv {tool} {tool}.real\n"
+            f"""printf '#!/bin/sh\\necho "$*" >>/run/words; exec {tool}.real "$@"' >{tool}\n"""
+            f"chmod +x {tool}"
+        )
+    try:
+        alpha.run("create")
+        lead(alpha)
+        join(beta, alpha)
+        secret = beta.must(f"grep -Eo '[0-9a-f]{{48}}' {conf}").strip()
+        assert not any(secret in node.must("cat /run/words") for node in blank)
+        ours = beta.must("drbdsetup show --show-defaults failoverd-data")
+        beta.must(f"drbdadm -c {conf} disconnect --force all; drbdadm -c {conf} connect all")
+        assert beta.must("drbdsetup show --show-defaults failoverd-data") == ours
+        assert secret in beta.must("cat /run/words"), "drbdadm would have shown it"
+    finally:
+        for node in blank:
+            node.must(f"mv {tool}.real {tool}")
 
 
 def test_planned_move_keeps_both_copies_in_sync(pair):
