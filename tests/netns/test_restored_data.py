@@ -295,6 +295,20 @@ def test_a_seed_does_not_put_a_new_installation_over_a_database(make):
     assert "50000" in str(cluster.sql("SELECT count(*) FROM precious"))
 
 
+def test_an_accepted_loss_does_not_take_a_new_installation(cluster):
+    for node in "beta", "alpha":
+        cluster.power_off(node)
+        shutil.rmtree(cluster.disk(node))
+    for node in cluster.nodes:
+        cluster.power_on(node)
+    wait_problem(cluster, "db has no current copy", "alpha")
+    command = "alpha", "move", ROLE, "alpha", "--accept-data-loss"
+    code, _, err = cluster.command(*command, timeout=PATIENCE)
+    assert code == 1 and "alpha has only a new installation" in err
+    cluster.must(*command, "--force", timeout=PATIENCE)
+    assert cluster.wait_in_sync() == "alpha"
+
+
 def test_a_role_continues_from_its_data_when_all_states_are_lost(cluster):
     cluster.commit(100)
     cluster.power_off("beta")
