@@ -16,7 +16,7 @@ PROGRAM = paths.conda("podman").parent / "libexec/podman/quadlet"
 CONTAINER = "[Container]\\nImage=localhost/other\\n"
 INSTALLED = f"remove the [Install] section from {QUADLET} and its drop-ins{RELOAD}"
 UNIT = "/etc/systemd/system/other.service"
-SERVICE = "[Service]\\nExecStart=/bin/sleep infinity\\n"
+SERVICE = "[Service]\\nExecStart=/bin/tail -f /dev/null\\n"
 GENERATOR = "/etc/systemd/system-generators/quadlet"
 TARGET = "/etc/systemd/system/multi-user.target.d"
 #: How each comes about, the advice, and how an administrator follows it.

@@ -13,7 +13,9 @@ from nodes.units import FurnishedCluster
 GENERATOR = "/usr/local/lib/systemd/system-generators/failoverd-generator"
 NOTES = "ExecStartPre=/bin/sh -c 'echo >>/srv/%N.runs'\nExecStart=/bin/sleep infinity\n"
 UNITS = {
-    "app.service": f"[Service]\n{NOTES}Restart=always\nStartLimitBurst=1000\n",
+    "app.service": f"[Service]\n{NOTES}Restart=always\nStartLimitBurst=1000\n"
+    "[Unit]\nWants=helper.service\n",
+    "helper.service": f"[Service]\n{NOTES}[Unit]\nPartOf=app.service\n",
     "proxy.service": f"[Service]\n{NOTES}",
     "extra.service": f"[Service]\n{NOTES}",
     "family.service": "[Service]\nKillMode=process\n"
@@ -84,7 +86,7 @@ def starts(cluster, node, unit):
 
 def test_only_the_owner_can_start_the_unit(cluster):
     at_home(cluster, "web")
-    assert not starts(cluster, "beta", "app")
+    assert not starts(cluster, "beta", "app") and not starts(cluster, "beta", "helper")
     assert starts(cluster, "alpha", "app") and starts(cluster, "beta", "proxy")
     out = cluster.command("beta", "check")[1]
     assert "only the daemon starts app.service" in out and "Restart=" not in out, out

@@ -22,7 +22,8 @@ UNITS = {
     "invoices.timer": "[Timer]\nOnCalendar=*:*:0/2\nAccuracySec=1ms\n",
     "invoices.service": SERVICE,
     "yearly.timer": "[Timer]\nOnCalendar=yearly\nPersistent=true\nUnit=report.service\n",
-    "report.service": SERVICE,
+    # Like a container, part of its work ends only with its stop command.
+    "report.service": SERVICE + "ExecStartPre=touch /run/guest\nExecStop=rm /run/guest\n",
     "scripted.timer": "[Timer]\nOnCalendar=yearly\nPersistent=true\n",
     "scripted.service": SERVICE,
     "inbox.path": "[Path]\nPathExists=/run/sorter.order\nUnit=sorter.service\n",
@@ -31,6 +32,8 @@ UNITS = {
     "my-door@.service": SERVICE,
     "srv-data.mount": "[Mount]\nWhat=tmpfs\nWhere=/srv/data\nType=tmpfs\n",
     "srv-lazy.mount": "[Mount]\nWhat=tmpfs\nWhere=/srv/lazy\nType=tmpfs\nLazyUnmount=yes\n",
+    "late.timer": "[Timer]\nOnCalendar=yearly\nPersistent=true\nUnit=other.service\n",
+    "other.service": SERVICE,
     "wide.timer": "[Timer]\nOnCalendar=yearly\nUnit=timers.target\n",
 }
 JOBS = {
@@ -48,8 +51,10 @@ SCRIPTED = {
     "user": "root",
     "accept_overlap": "yes",
 }
+TIMED = {unit.split(".")[0]: {"type": "service", "unit": unit} for unit in TRIGGERS}
+TIMED["yearly"]["accept_overlap"] = "yes"
 ROLES = [
-    Role("jobs", resources={u.split(".")[0]: {"type": "service", "unit": u} for u in TRIGGERS}),
+    Role("jobs", resources=TIMED),
     Role("old", resources={"scripted": SCRIPTED}),
     Role(
         "disk",
@@ -102,7 +107,7 @@ def test_enabled_units_are_active_only_on_the_owner(cluster):
 def test_running_jobs_have_ended_when_the_role_has_moved(cluster):
     begin_long_jobs(cluster)
     cluster.bring("jobs", "beta")
-    assert running(cluster) == []
+    assert running(cluster) == [] and not cluster.holds("alpha", "test -e /run/guest")
     assert all(cluster.value("alpha", unit, "ActiveState") == "inactive" for unit in TRIGGERS)
 
 
@@ -117,7 +122,7 @@ def test_the_guard_kills_running_jobs_when_the_lease_ends(cluster):
         cluster.isolate("alpha")
         cluster.signal("alpha", signal.SIGSTOP, worker)
         cluster.wait_up("jobs", "beta", seen_by="beta", timeout=PATIENCE)
-        assert running(cluster) == []
+        assert running(cluster) == ["report"]  # which waits for its stop command
     finally:
         os.kill(first, signal.SIGCONT)
         cluster.heal()
@@ -148,6 +153,21 @@ def test_a_busy_mount_keeps_its_role_until_it_is_unmounted(cluster):
     cluster.systemctl("alpha", "stop", "holder")
     cluster.until(lambda: cluster.holds("beta", "mountpoint /srv/data"), "beta mounts it")
     assert not cluster.holds("alpha", "mountpoint /srv/data")
+
+
+def test_a_pushed_timer_is_reserved_and_started(cluster):
+    begin_long_jobs(cluster)
+    text = cluster.type("alpha", "cat /etc/failoverd/failoverd.ini") + (
+        "\n[role late]\nnodes = alpha, beta\nresources = late\n"
+        "[resource late]\ntype = service\nunit = late.timer\n"
+    )
+    cluster.containers["alpha"].must("tee", "/etc/failoverd/failoverd.ini", text=text)
+    with cluster.logins("alpha"):
+        cluster.type("alpha", "failoverd config push -- ssh root@%m")
+    cluster.bring("late", "alpha")
+    cluster.systemctl("beta", "start", "late.timer", "other.service")
+    assert cluster.value("beta", "late.timer", "ActiveState") == "inactive"
+    assert not cluster.holds("beta", "test -e /srv/other.runs")
 
 
 @pytest.mark.parametrize(

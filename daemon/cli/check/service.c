@@ -16,9 +16,9 @@
 #include "config/resource_type.h"
 #include "config/role.h"
 #include "config/service.h"
+#include "daemon/cli/base/reserve_units.h"
 #include "daemon/cli/check/checks.h"
 #include "daemon/cli/check/report.h"
-#include "daemon/cli/reserve_units.h"
 #include "daemon/io/handover.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/run_as.h"
@@ -79,6 +79,18 @@ static bool is_early(const struct report *report, uint8_t other)
 	return false;
 }
 
+/* Returns whether a skipped start of the checked unit still starts this dependency. */
+static bool starts_on_standby(const struct report *report, const struct dependency *dependency)
+{
+	const struct managed_unit *managed = dependency->managed;
+
+	if (dependency->kind == DEPENDENCY_BOUND || (strcmp(dependency->word, "Triggers") == 0 &&
+	                                             strcmp(dependency->from, report->unit) == 0))
+		return false;
+	return !is_reserved(report->check, dependency->unit, RESERVED_START) &&
+	       (managed == NULL || !report->check->config->resources[managed->resource].everywhere);
+}
+
 static void report_dependency(void *context, const struct dependency *dependency)
 {
 	static const char *const consequences[] = {
@@ -103,10 +115,7 @@ static void report_dependency(void *context, const struct dependency *dependency
 	const bool is_direct = strcmp(dependency->from, report->unit) == 0;
 	char text[TEXT_BYTES], remedy[SERVICE_REMEDY_BYTES] = "";
 
-	report->pulls_unreserved |=
-	    kind != DEPENDENCY_BOUND &&
-	    !is_reserved(report->check, dependency->unit, RESERVED_START) &&
-	    (managed == NULL || !report->check->config->resources[managed->resource].everywhere);
+	report->pulls_unreserved |= starts_on_standby(report, dependency);
 	if (kind == DEPENDENCY_TRIGGER || kind == DEPENDENCY_LEFT)
 		services_remedy(kind == DEPENDENCY_LEFT ? SERVICE_FAULT_LEFT
 		                                        : SERVICE_FAULT_TRIGGER,

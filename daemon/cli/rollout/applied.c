@@ -9,7 +9,7 @@
 
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
-#include "daemon/cli/reserve_units.h"
+#include "daemon/cli/base/reserve_units.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/run_as.h"
 #include "daemon/state/applied.h"

@@ -12,8 +12,8 @@
 
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
+#include "daemon/cli/base/reserve_units.h"
 #include "daemon/cli/commands.h"
-#include "daemon/cli/reserve_units.h"
 #include "daemon/cli/rollout/applied.h"
 #include "daemon/cli/rollout/judge.h"
 #include "daemon/cli/rollout/plan.h"

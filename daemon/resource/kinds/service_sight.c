@@ -60,9 +60,12 @@ static enum service_sight sight_of(const struct service_view *view, enum watcher
 	/* A down service with processes is starting: the manager announces the start later. */
 	if (view->state == SERVICE_DOWN && view->has_processes)
 		return SIGHT_STARTING;
-	/* The owner's next stop makes up for a stop command that was skipped. */
+	/* The owner's next stop makes up for a stop command that was skipped. On a standby, a
+	 * program that merely failed to start is no reason to call an operator. */
 	const bool is_doubtful =
-	    watcher == WATCHER_OWNER ? doubt_is_final(view) : doubt_may_run(view);
+	    watcher == WATCHER_OWNER
+		? doubt_is_final(view)
+		: doubt_may_run(view) && view->stop_record != STOP_SKIPPED_EARLY;
 	return view->has_processes ? SIGHT_UP : is_doubtful ? SIGHT_DOUBTFUL : SIGHT_DOWN;
 }
 

@@ -6,7 +6,7 @@
  * An edit that no reload has accepted must change nothing, so the daemon's records select between
  * the file and its applied copy. Before the daemon's first start in a boot, both count.
  */
-#include "daemon/cli/reserve_units.h"
+#include "daemon/cli/base/reserve_units.h"
 
 #include <sodium.h>
 #include <stdlib.h>
