@@ -377,7 +377,7 @@ const struct subcommand command_check = {
     .details =
 	"Reports every mistake in the configuration, what this host lacks to run it, and the "
 	"worst-case failover time. Only --fire-watchdog changes anything. With --all, the daemon "
-        "asks every member, and "
+	"asks every member, and "
 	"compares clocks, configurations and networks.\nExit code 0: ready, perhaps with warnings; "
 	"1: this host lacks something; 5: the configuration or the key cannot be used.",
 };

@@ -47,7 +47,7 @@ struct lane {
 	struct entry waiting[WAITING_MAX];
 	enum state running;
 	struct program *program; /* the running command, or NULL; owned */
-	uint64_t held_epoch; /* the epoch of a release that waits for the commands, or 0 */
+	uint64_t held_epoch;     /* the epoch of a release that waits for the commands, or 0 */
 	struct instant held_until;
 	char failure[FAILURE_BYTES]; /* how the last finished command failed; "" if it succeeded */
 };

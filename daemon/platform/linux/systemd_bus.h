@@ -56,7 +56,8 @@ enum code sd_bus_api_load(struct sd_bus_api *api, struct error *error);
  * has the job's path, as for StartUnit. Blocks, and returns a negative errno on failure, which is
  * ENODATA if there is no command. For `is_sweep`, see ORDER_SWEEP. */
 int unit_stop_request(const struct sd_bus_api *api, sd_bus *bus, const char *unit,
-                      sd_bus_message *properties, bool is_sweep, sd_bus_error *refusal, sd_bus_message **reply);
+                      sd_bus_message *properties, bool is_sweep, sd_bus_error *refusal,
+                      sd_bus_message **reply);
 
 /* --- the dependencies of a unit, read from its properties */
 

@@ -14,13 +14,16 @@
 /* The properties that decide what a command may do, and what it finds. */
 static bool is_copied(const char *name)
 {
-	static const char *const names[] = {
-	    "AmbientCapabilities", "CapabilityBoundingSet", "DynamicUser",
-	    "Environment",         "EnvironmentFiles",      "Group",
-	    "LoadCredential",      "NetworkNamespacePath",  "NoNewPrivileges",
-	    "PassEnvironment",     "ProtectHome",           "ProtectSystem",
-	    "ReadWritePaths",      "RootDirectory",         "RootImage",
-	    "StateDirectory",      "SupplementaryGroups", "PrivateNetwork", "UnsetEnvironment", "User"};
+	static const char *const names[] = {"AmbientCapabilities", "CapabilityBoundingSet",
+	                                    "DynamicUser",         "Environment",
+	                                    "EnvironmentFiles",    "Group",
+	                                    "LoadCredential",      "NetworkNamespacePath",
+	                                    "NoNewPrivileges",     "PassEnvironment",
+	                                    "ProtectHome",         "ProtectSystem",
+	                                    "ReadWritePaths",      "RootDirectory",
+	                                    "RootImage",           "StateDirectory",
+	                                    "SupplementaryGroups", "PrivateNetwork",
+	                                    "UnsetEnvironment",    "User"};
 	for (size_t i = 0; i < sizeof names / sizeof *names; i++)
 		if (strcmp(names[i], name) == 0)
 			return true;
@@ -122,7 +125,8 @@ static void copy_properties(struct copying *copying)
 }
 
 int unit_stop_request(const struct sd_bus_api *api, sd_bus *bus, const char *unit,
-                      sd_bus_message *properties, bool is_sweep, sd_bus_error *refusal, sd_bus_message **reply)
+                      sd_bus_message *properties, bool is_sweep, sd_bus_error *refusal,
+                      sd_bus_message **reply)
 {
 	struct copying copying = {.api = api, .from = properties, .is_sweep = is_sweep};
 	char name[64], description[SERVICE_ID_BYTES + 32];
