@@ -138,17 +138,11 @@ fi
 %systemd_postun_with_restart failoverd-web.service
 
 # An upgrade: not %%systemd_postun_with_restart, which would hand the roles over.
-%global reload_failoverd \
-if systemctl --quiet is-active failoverd.service 2>/dev/null; then \
-	%{_sbindir}/failoverd reload --keep-config >/dev/null || \
-		echo "failoverd continues with the old program" >&2 \
-fi
-
 %posttrans
-%reload_failoverd
+%{_datadir}/failoverd/reload-after-upgrade
 
 %posttrans witness
-%reload_failoverd
+%{_datadir}/failoverd/reload-after-upgrade
 
 %global common_files \
 %dir %{_sysconfdir}/failoverd \
@@ -186,6 +180,7 @@ fi
 %{_datadir}/failoverd/drop-ins/clusters.conf
 %{_datadir}/failoverd/drop-ins/credential.conf
 %{_datadir}/failoverd/drop-ins/operators.conf
+%{_datadir}/failoverd/reload-after-upgrade
 %{_datadir}/failoverd/examples/linux
 %{_datadir}/failoverd/notify-keepalived
 %{_datadir}/failoverd/notify-mail

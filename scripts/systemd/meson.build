@@ -45,5 +45,7 @@ if host_machine.system() == 'linux' and unit_directory != 'no'
     'drop-ins/latency.conf', 'drop-ins/ocf.conf', 'drop-ins/operators.conf',
     'drop-ins/services.conf', 'drop-ins/watchdog.conf', 'drop-ins/witness.conf',
     install_dir: get_option('datadir') / 'failoverd/drop-ins')
+  install_data('reload-after-upgrade', install_dir: get_option('datadir') / 'failoverd',
+    install_mode: 'rwxr-xr-x')
   install_emptydir('/etc/failoverd')
 endif
