@@ -95,8 +95,8 @@ static const struct shipped {
      {"data", "config"}},
     {"postgresql",
      "postgres",
-     "bin, ca, config, data, initdb, listen, log, options, pgbouncer, port, restore, slot_limit, "
-     "superuser, tls",
+     "accept_async_commit, accept_unlogged_loss, bin, ca, config, data, initdb, listen, log, "
+     "options, pgbouncer, port, restore, shim, slot_limit, superuser, tls",
      {"data", "config"}},
     {"redis",
      "redis",

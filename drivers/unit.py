@@ -83,7 +83,10 @@ def become_server() -> None:
         return  # the driver has failed after `reserve`
     log, count, *fields = os.fsdecode(sys.stdin.buffer.read(length)).split("\0")
     words, variables = fields[: int(count)], dict(os.environ)
-    variables.update(field.partition("=")[::2] for field in fields[int(count) :])
+    wishes = dict(field.partition("=")[::2] for field in fields[int(count) :])
+    if "LD_PRELOAD" in variables.keys() & wishes.keys():  # the unit's libraries stay, and go first
+        wishes["LD_PRELOAD"] = f"{variables['LD_PRELOAD']}:{wishes['LD_PRELOAD']}"
+    variables.update(wishes)
     output = os.open(log, os.O_WRONLY | os.O_APPEND)
     fcntl.fcntl(link, fcntl.F_SETOWN, os.getpid())
     fcntl.fcntl(link, fcntl.F_SETSIG, 9)

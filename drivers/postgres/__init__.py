@@ -8,6 +8,7 @@
     mistakes   errors in the configuration that block reloads
     preflight  errors that would prevent the next start
     server     its processes
+    shim       the library that protects commits and opens addresses
     logfile    why a start has failed
     wal        positions of a server that cannot be asked
     timelines  the history of the local copy
@@ -15,6 +16,8 @@
     upstream   the primary, and whether this copy can follow it
     archive, fetch, restore: the WAL archive, and backups
     configuration, drift: the same settings on all nodes
+    successor  safeguards that an upgrade must not drop
+    contents   user data, and unlogged tables
     logical, slotfile: logical slots
     pooler     PgBouncer
     storage    mount points and tablespaces

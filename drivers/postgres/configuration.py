@@ -110,6 +110,7 @@ def install(server: "Server", primary: "Primary") -> None:
     theirs = dict(map(layout.assignment, "\n".join(files.values()).splitlines()))
     lacks_tls = any(is_missing_here(theirs.get(name, "")) for name in TLS_FILES)
     local = OF_THE_NODE | ({"ssl", *TLS_FILES} if lacks_tls else set())
+    local |= {"listen_addresses"} & own.keys()
     for name in sorted(local & own.keys() - theirs.keys()):
         files["config_file"] += f"\n{layout.setting_line(name, own[name])}\n"
     try:

@@ -15,7 +15,7 @@ import aside
 import driver
 from driver import Failure, say
 from postgres import archive, configuration, layout, replica, restore, status, storage
-from postgres import slotfile, timelines, upstream, wal
+from postgres import slotfile, successor, timelines, upstream, wal
 from postgres.restore import SHUTDOWN, recover
 from postgres.server import SHUT_DOWN, SHUT_DOWN_IN_RECOVERY, environment, literal
 from postgres.storage import unused
@@ -144,9 +144,11 @@ def create(server: "Server") -> None:
             f"{server.data} has only part of a database: move it away to start over, "
             f"or restore it and remove {server.beside(layout.REWINDING)}"
         )
-    take_over(server)
     if not server.is_whole():
+        take_over(server)
         initialize(server)
+    successor.check(server)
+    take_over(server)
     if server.is_being_restored():
         restore.recover_to_target(server)
     driver.write(server.beside(layout.CONFIGURED), "")
@@ -278,17 +280,17 @@ def copy_from_backup(server: "Server", primary: upstream.Primary, lock: int, kee
     """Runs param.restore, which fills the empty data directory. If that fails, copies from the
     primary instead."""
     locations = primary.tablespaces()
-    wal_place = wal_options(server)[1:]
+    wal_place, command = wal_options(server)[1:], driver.param("restore", "")
     storage.make_room(server, locations, primary.version, keep)
     os.makedirs(server.data, 0o700, exist_ok=True)
     os.chmod(server.data, 0o700)
     try:
         with driver.Heartbeat("restoring a backup"):
             code = subprocess.call(
-                ["/bin/sh", "-c", driver.param("restore", "")],
+                ["/bin/sh", "-c", 'eval "$FAILOVERD_COMMAND"'],  # arguments are public
                 stdin=subprocess.DEVNULL,
                 pass_fds=[lock],
-                env={**environment(server), "PGDATA": server.data},
+                env={**environment(server), "PGDATA": server.data, "FAILOVERD_COMMAND": command},
             )
         if code != 0:
             raise Failure(f"param.restore has exited with status {code}")

@@ -8,7 +8,7 @@ import time
 
 import driver
 from driver import Failure
-from postgres import access, layout, logical
+from postgres import access, contents, layout, logical
 from postgres.server import AT_LEAST, Progress, literal
 
 TYPE_CHECKING = False
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
     Description = dict[str, dict[str, str]]
 
-KINDS = "server", "setting", "filed", "rule", "mapping", "slot"
+KINDS = "server", "setting", "filed", "rule", "mapping", "slot", "loss"
 #: Commands that let archive_mode be on before there is an archive.
 PLACEHOLDERS = ":", "cd .", "exit 0", "true", "/bin/true", "/usr/bin/true"
 #: The seconds within which a replica compares itself with a new description; see upkeep.py.
@@ -77,8 +77,20 @@ def describe(server: "Server") -> "Description":
     return {**server.cache.get(describe_settings), "slot": slots}
 
 
+def describe_primary(server: "Server") -> "Description":
+    """Adds what a move would destroy without the administrator's consent."""
+    is_accepted = driver.param("accept_unlogged_loss") == "yes"
+    is_at_risk = not is_accepted and contents.has_unlogged_tables(server)
+    return {**describe(server), "loss": {"unlogged": ""} if is_at_risk else {}}
+
+
+def obstacles_to_moves(description: "Description") -> set[tuple[str, str]]:
+    return {(kind, name) for kind in ("slot", "loss") for name in description[kind]}
+
+
 def publish(server: "Server", description: "Description") -> None:
-    if description["slot"] and description["slot"].keys() - of_primary(server)["slot"].keys():
+    obstacles = obstacles_to_moves(description)
+    if obstacles and obstacles - obstacles_to_moves(of_primary(server)):
         driver.write(server.beside(layout.NEW_SLOT), str(time.monotonic()))
     lines = (
         f"{kind}\t{name}\t{value}\n"
@@ -88,20 +100,19 @@ def publish(server: "Server", description: "Description") -> None:
     driver.write(server.file(layout.DESCRIPTION), "".join(lines))
 
 
-def await_news_of_slots(server: "Server") -> None:
-    """Lets the replicas synchronize the failover slots once more, so that a move brings back no
-    slot that was dropped. The replicas also get time to report that they lack a new slot, in which
-    case the move is refused."""
-    if not logical.is_supported(server):
-        return
+def await_news(server: "Server") -> None:
+    """Gives the replicas time to report a slot that they lack, or an unlogged table, if either is
+    new; the move is then refused. Also lets them synchronize the failover slots once more, so that
+    a move brings back no slot that was dropped."""
     since, end = server.sql.value("SELECT extract(epoch FROM now())"), time.monotonic() + NEWS
-    if logical.following(server):
-        publish(server, describe(server))
+    if logical.following(server) or contents.has_unlogged_tables(server):
+        publish(server, describe_primary(server))
         published_at = float(driver.read(server.beside(layout.NEW_SLOT), "-inf"))
         Progress(time.monotonic).until(lambda: not 0 <= time.monotonic() - published_at < NEWS)
-    Progress(time.monotonic).until(
-        lambda: logical.have_replicas_synchronized(server, since) or time.monotonic() > end
-    )
+    if logical.is_supported(server):
+        Progress(time.monotonic).until(
+            lambda: logical.have_replicas_synchronized(server, since) or time.monotonic() > end
+        )
 
 
 def of_primary(server: "Server") -> "Description":
@@ -121,6 +132,8 @@ def dotted(version: str) -> str:
 def differences(own: "Description", primary: "Description") -> "Iterator[str]":
     """Yields a sentence for each difference from the primary. A value that only waits for a restart
     of the primary is not a difference, because a move is the way to put it in force."""
+    if "unlogged" in primary["loss"]:
+        yield "a move empties unlogged tables: add `param.accept_unlogged_loss = yes`"
     for rule, line in primary["rule"].items():
         if rule not in own["rule"]:
             yield f"pg_hba.conf lacks the rule in line {line} of the primary's"

@@ -46,8 +46,10 @@ class Fetch:
         )
         for path in (server.file(target), self.path):
             driver.remove(path)
-        script = f'cd "$0" && (eval "$1") && mv {target} {target}.whole'
-        words, variables = ["/bin/sh", "-c", script, server.data, line], environment(server)
+        # The command may have a password, and every user can read the arguments of a process.
+        script = f'cd "$0" && (eval "$FAILOVERD_COMMAND") && mv {target} {target}.whole'
+        words = ["/bin/sh", "-c", script, server.data]
+        variables = {**environment(server), "FAILOVERD_COMMAND": line}
         with open(os.devnull, "wb") as nowhere:
             pids = unit.spawn(words, variables, os.devnull)
             self.pid = pids[1] if pids else spawn(words, variables, nowhere.fileno(), setpgroup=0)

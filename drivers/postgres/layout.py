@@ -46,7 +46,7 @@ CONFIGURED = "configured"  # the node has run the role's data with its own confi
 REBUILDING = "rebuilding"  # holds the port and version, which emptied data no longer shows
 UNARCHIVED = "unarchived"  # the last segment that a stopped primary could not archive
 LAST_TIMELINE = "last-timeline"  # the system identifier, and the role's timeline as last seen
-NEW_SLOT = "new-slot"  # holds the time when the primary last published a new failover slot
+NEW_SLOT = "new-slot"  # holds the time when the primary last published a new obstacle to moves
 SLOTS_FETCHED = "slots-fetched"  # the last `follow` stopped the replica to give it slots
 POOL_PAUSED = "pool-paused"
 FORMER_POOLS = "former-pools"  # holds param.pgbouncer from before a restart or reload
@@ -76,6 +76,10 @@ SAVED_RESTORE_COMMAND = "failoverd.restore_command"
 OLD_TARGET = "failoverd.old_recovery_target"
 OWN_LABEL = "\nLABEL: failoverd\n"
 AUTO = "postgresql.auto.conf"
+OPEN_DOOR = (
+    "it listens on all addresses: add `param.listen = *` to accept that, or run ALTER SYSTEM RESET "
+    "listen_addresses on each copy and restart them"
+)
 SLOT_LIMIT_LEAST = 64 << 20
 FOLLOW_NOBODY = {"primary_conninfo": "", "primary_slot_name": ""}
 AS_REPLICA = {**FOLLOW_NOBODY, "synchronous_standby_names": NOBODY}
@@ -394,8 +398,24 @@ class Layout:
         return param("slot_limit", theirs or f"{half >> 20}MB")
 
     def required(self) -> dict[str, str]:
-        required = {**REQUIRED, "listen_addresses": param("listen", "*")}
-        return {**required, "port": param("port", "")} if param("port") else required
+        return {**REQUIRED, "port": param("port", "")} if param("port") else REQUIRED
+
+    def inherited_listen(self, data: "str | None" = None) -> "str | None":
+        """Returns the listen_addresses that version 0.10.0 has put into postgresql.auto.conf, on
+        which clients may depend. It stands among the driver's sorted lines, whereas ALTER SYSTEM
+        appends to the file."""
+        pairs = assignments(f"{data or self.data}/{AUTO}")
+        for (before, _), (name, value) in zip(pairs, pairs[1:]):
+            if name == "listen_addresses" and before.startswith("hot_standby"):
+                return value
+        return None
+
+    def open_door(self) -> "str | None":
+        """Returns a warning if the server listens everywhere, and no administrator has said so."""
+        if param("listen") or self.inherited_listen() != "*":
+            return None
+        wished = {**read_settings(self.config), **option_settings()}.get("listen_addresses")
+        return None if wished == "*" else OPEN_DOOR
 
     def configure(self, changes: dict[str, str], data: "str | None" = None) -> None:
         """Puts settings into postgresql.auto.conf, which overrides all other files."""
@@ -419,6 +439,10 @@ class Layout:
         )
         if "restore_command" not in filed:  # after ALTER SYSTEM RESET
             removed.append(SAVED_RESTORE_COMMAND)
+        if (inherited := self.inherited_listen(data)) and param("listen"):
+            removed.append("listen_addresses")
+        elif inherited:
+            changes["listen_addresses"] = inherited
         lines = [
             line
             for line in driver.read(path, "").splitlines()

@@ -3,7 +3,7 @@
 
 import driver
 from driver import Failure
-from postgres import layout, slots, wal
+from postgres import layout, shim, slots, wal
 from postgres.server import ANSWER, send, signal
 
 TYPE_CHECKING = False
@@ -85,7 +85,7 @@ def protect_subscriptions(server: "Server") -> "str | None":
         except Failure as failure:
             remedy += f" (the driver cannot: {failure})"
         warning = f"a takeover can lose rows of the subscription {name}: {remedy}"
-    return warning
+    return None if shim.makes_all_commits_wait(server) else warning
 
 
 def hold_catalog(sender: "Connection", slot: str) -> None:

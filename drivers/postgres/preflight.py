@@ -3,7 +3,7 @@
 
 import os
 
-from postgres import tls
+from postgres import shim, tls
 from postgres.configuration import TLS_FILES
 
 TYPE_CHECKING = False
@@ -109,6 +109,7 @@ def obstacle(server: "Server") -> "str | None":
         bad_rule,
         bad_value,
         missing_library,
+        shim.missing_library,
         missing_tls_file,
         open_key,
         unfit_for_slots,

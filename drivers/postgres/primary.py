@@ -25,7 +25,10 @@ FUNCTIONS = (
 PRIVATELY = (
     "SET session_replication_role = replica; "
     "SET synchronous_commit = local; SET log_statement = none; "
-    "SET log_min_error_statement = panic; SET log_min_duration_statement = -1"
+    "SET log_min_error_statement = panic; SET log_min_duration_statement = -1; "
+    "SET log_min_duration_sample = -1; SET log_transaction_sample_rate = 0; "
+    "SET debug_print_parse = off; SET debug_print_rewritten = off; SET debug_print_plan = off; "
+    "SET pgaudit.log = none; SET pg_stat_statements.track_utility = off"
 )
 #: The smallest write whose commit waits for the synchronous replicas.
 TOUCH = f"COMMENT ON ROLE {ROLE} IS 'maintained by failoverd'"
@@ -311,7 +314,7 @@ def wait_for(server: "Server") -> None:
     pid = probe.value("SET synchronous_commit = remote_apply; SELECT pg_backend_pid()")
     if not until(lambda: is_seen_waiting(server, probe, pid), ANSWER):
         raise Failure("commits do not wait yet: the checkpointer is busy")
-    server.sql.query(f"SELECT pg_cancel_backend({pid})")
+    server.sql.query(f"SELECT pg_terminate_backend({pid})")
     mark_waiting(server, True)
 
 
@@ -362,7 +365,7 @@ def checkpoint(server: "Server") -> None:
     sql.query(
         "SELECT set_config(name, '0', false) FROM pg_settings WHERE name = 'transaction_timeout'"
     )
-    drift.await_news_of_slots(server)
+    drift.await_news(server)
     write_buffers(server, sql)
     await_replay(sql)
     begin_segment(sql)

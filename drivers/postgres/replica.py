@@ -7,7 +7,7 @@ import time
 import driver
 import unit
 from driver import Failure
-from postgres import access, layout, slotfile, slots, status, timelines, wal
+from postgres import access, layout, shim, slotfile, slots, status, timelines, wal
 from postgres.layout import AS_REPLICA
 from postgres.server import IN_ARCHIVE_RECOVERY, send, signal, until
 
@@ -87,7 +87,7 @@ def start(server: "Server") -> object:
         raise Failure(f"{server.data} has no data, or only part of a copy")
     if server.is_being_restored():
         raise Failure(f"{server.data} has a backup that is being restored")
-    if is_running_replica(server):
+    if is_running_replica(server) and not shim.is_bypassed(server):
         disconnect(server)
         return None
     unit.reserve()
@@ -96,11 +96,7 @@ def start(server: "Server") -> object:
     server.stop()
     prepare(server)
     end = time.monotonic() + REPLAY
-    # The status that follows needs the socket, which is open once the lock file has a state.
-    server.launch(
-        lambda: server.is_ready() or time.monotonic() > end and server.lock_file()[7],
-        will_connect=not is_brief,
-    )
+    server.launch(lambda: server.is_ready() or time.monotonic() > end, will_connect=not is_brief)
     if is_brief:
         return driver.NO_STATUS
     if server.is_ready():

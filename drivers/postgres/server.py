@@ -8,7 +8,7 @@ import time
 import driver
 import unit
 from driver import Failure, param
-from postgres import layout, mistakes, pooler, tls, wal
+from postgres import layout, mistakes, pooler, shim, tls, wal
 from postgres.cache import Cache
 
 TYPE_CHECKING = False
@@ -340,6 +340,8 @@ class Server(layout.Layout):
             "recovery_target_timeline": "latest",
             **dict.fromkeys(layout.TARGETS, ""),
         }
+        if param("listen") or not shim.is_wanted():
+            settings["listen_addresses"] = param("listen", "*")
         for name in more:  # a recovery target is accepted only after the empty ones
             settings.pop(name, None)
         return [
@@ -371,13 +373,15 @@ class Server(layout.Layout):
         if self.has(layout.SIGNAL):
             more = {**self.too_low(), **dict(more)}
         words = [self.program("postgres"), *self.arguments(more)]
+        variables = environment(self)
+        shim.prepare(self, variables, is_private="listen_addresses" in more)
         log = os.open(self.log(), os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o640)
         begin = os.fstat(log).st_size
-        if pids := unit.spawn(words, environment(self), self.log()):
+        if pids := unit.spawn(words, variables, self.log()):
             pid, child = pids
         else:
             words += [] if can_compile() else ["--jit=off"]
-            pid = child = spawn(words, environment(self), log, setsid=True)
+            pid = child = spawn(words, variables, log, setsid=True)
         if will_connect:
             from postgres import client
 
@@ -389,7 +393,11 @@ class Server(layout.Layout):
 
                 until(lambda: not self.processes(), LAST_WAL)  # the logging collector exits last
                 raise Failure(f"the server has ended: {logfile.cause(self, pid, begin)}")
-            return self.lock_file()[0] == str(pid) and has_started()
+            lock = self.lock_file()
+            if lock[0] != str(pid) or not lock[7]:  # the state follows the sockets
+                return False
+            shim.verify(self, lock)
+            return has_started()
 
         until(is_up)
 

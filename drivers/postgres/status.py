@@ -6,7 +6,7 @@ import os
 import aside
 import driver
 from driver import Failure
-from postgres import access, layout, logical, mistakes, slots, timelines, tls, wal
+from postgres import access, contents, layout, logical, mistakes, shim, slots, timelines, tls, wal
 from postgres.layout import IS_STREAMING
 from postgres.server import IN_ARCHIVE_RECOVERY, IN_CRASH_RECOVERY, signal, until
 
@@ -310,11 +310,12 @@ def provide_tls(server: "Server") -> None:
         server.signal(signal.SIGHUP)
 
 
-def renew_tls(server: "Server") -> "str | None":
-    """Adapts to the administrator's change of `ssl`. Returns a warning, or None."""
+def renew_sockets(server: "Server") -> "str | None":
+    """Adapts to a change of the addresses or of `ssl`. Returns a warning, or None."""
     if not is_managed(server):
         return None
     try:
+        server.cache.get(shim.renew_addresses)
         server.cache.get(provide_tls)
     except (Failure, OSError) as error:
         return f"replicas may be unable to connect: {error}"
@@ -352,7 +353,7 @@ def of_running(server: "Server") -> "Facts":
         raise
     server.cache.validate(loaded_at, *files, server.file(tls.CERTIFICATE))
     facts = of_replica(server) if is_replica == "t" else of_primary(server)
-    warning = renew_tls(server)
+    warning = renew_sockets(server)
     found = upkeep_findings(server, facts)
     details = [facts.get("detail") or warning, found.get("detail")]
     return {
@@ -371,7 +372,8 @@ def of_stopped(server: "Server") -> "Facts":
         detail = f"{backlog} WAL files are not archived yet" if backlog else None
         return {"state": "stopped-primary", "position": position, "detail": detail}
     is_restored = server.is_whole() and server.is_being_restored()
-    return {"state": "stopped", "detail": "it is a restored backup" if is_restored else None}
+    detail = "it is a restored backup" if is_restored else server.open_door()
+    return {"state": "stopped", "detail": detail}
 
 
 def within_own_history(server: "Server", facts: "Facts") -> "Facts":
@@ -385,13 +387,25 @@ def within_own_history(server: "Server", facts: "Facts") -> "Facts":
     return {"state": "diverged", "detail": FOREIGN}
 
 
+def user_data(server: "Server") -> "str | None":
+    """Returns the key `user-data` where it matters. No verb of a takeover spends time on it."""
+    if server.has_id and (server.postmaster() or driver.current_verb() != "status"):
+        return None
+    return driver.user_data(contents.has_user_data(server))
+
+
 def status(server: "Server") -> "Facts":
     server.has_id = bool(data_id := server.data_id())
     facts = of_running(server) if server.postmaster() else of_stopped(server)
     if facts["state"] != "primary" and not server.is_whole():
         return {"state": "empty", **aside.status(server.beside())}
+    facts = within_own_history(server, facts)
+    if facts["state"] == "replica" and server.has_id and shim.is_bypassed(server):
+        # It must not be promoted as it is. This state makes the daemon run `start`.
+        facts = {"state": "stopped", "detail": "it was started by hand, and has to start again"}
     return {
-        **within_own_history(server, facts),
+        **facts,
+        "user-data": user_data(server),
         "id": data_id and server.data_id(),
         "resident": "yes" if facts["state"] in ("primary", "replica") else None,
         "reloadable": "yes" if facts["state"] in ("primary", "replica") else None,

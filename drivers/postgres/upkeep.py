@@ -5,14 +5,13 @@ These checks run in no other verb, and in a resident driver only every few secon
 the copy unready, and a warning is only shown.
 """
 
-import os
 import time
 
 import driver
 import unit
 from driver import Failure
-from postgres import archive, configuration, drift, layout, logical, pooler, preflight
-from postgres import timelines, upstream
+from postgres import archive, configuration, contents, drift, layout, logical, pooler, preflight
+from postgres import shim, successor, timelines, upstream
 from postgres.primary import repair_role
 
 TYPE_CHECKING = False
@@ -33,6 +32,8 @@ MANUAL = "failoverd-postgresql(7)"
 def weak_commit_level(server: "Server") -> "str | None":
     """Returns a warning if the commits of a user or a database do not wait for a replica's disk.
     The setting is not undone, because an administrator may have chosen it for expendable data."""
+    if shim.makes_all_commits_wait(server):
+        return None
     subject = server.sql.value("""
         SELECT concat_ws(' in ', 'user ' || rolname, 'database ' || datname)
         FROM pg_db_role_setting CROSS JOIN unnest(setconfig) setting
@@ -54,29 +55,9 @@ class Upkeep:
         self.tested_at = ""
         self.checkpointed_timeline = 0
         self.fails_to_archive = False
-        self.unlogged: dict[str, tuple[int, bool]] = {}
-
-    def has_unlogged_tables(self) -> bool:
-        """Returns whether there are unlogged tables, each of which has a file that ends in _init.
-        Only directories that have changed are listed again."""
-        spaces = [
-            version
-            for link in layout.entries(self.server.file("pg_tblspc"))
-            for version in layout.entries(link)
-            if os.path.basename(version).startswith("PG_")
-        ]
-        known, self.unlogged = self.unlogged, {}
-        for space in (self.server.file("base"), *spaces):
-            for path in layout.entries(space):
-                changed_at = os.stat(path).st_mtime_ns
-                if known.get(path, (0, False))[0] != changed_at:
-                    has_any = any(name.endswith("_init") for name in layout.entries(path))
-                    known[path] = changed_at, has_any
-                self.unlogged[path] = known[path]
-        return any(has_any for _, has_any in self.unlogged.values())
 
     def cost_of_a_move(self) -> "str | None":
-        costs = ["empties unlogged tables"] if self.has_unlogged_tables() else []
+        costs = ["empties unlogged tables"] if contents.has_unlogged_tables(self.server) else []
         if lost := logical.staying(self.server):
             costs.append(f"loses the slot{'s' * (len(lost) > 1)} {', '.join(lost)}")
         return "a move " + " and ".join(costs) if costs else None
@@ -106,7 +87,7 @@ class Upkeep:
             self.note_archive(archive.tend_primary(server)),
             server.cache.get(preflight.obstacle),
         ]
-        own = drift.describe(server)
+        own = drift.describe_primary(server)
         drift.publish(server, own)
         server.cache.get(configuration.publish)
         logical.synchronize(server, own["slot"])
@@ -175,6 +156,8 @@ class Upkeep:
             self.test_login()
             is_primary = facts["state"] == "primary"
             problems, warnings = self.of_primary() if is_primary else self.of_replica(facts)
+            self.server.cache.get(successor.remember)
+            warnings = [shim.warning(self.server), *warnings, self.server.open_door()]
         except Exception as error:  # a missing status would cause a failover
             return {"ready": "no", "detail": f"a check has failed: {error}"}
         finally:

@@ -66,7 +66,6 @@ Cockpit.
 
 %package drivers
 Summary:        Drivers of failoverd for replicated data
-BuildArch:      noarch
 Requires:       failoverd = %{version}-%{release}
 Requires:       python3 >= 3.9
 Requires(post): python3

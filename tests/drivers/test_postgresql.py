@@ -19,6 +19,8 @@ every_version = pytest.mark.parametrize(
 )
 both_ends = pytest.mark.parametrize("version", [DEBIAN, V18])
 only_debian = pytest.mark.parametrize("version", [DEBIAN])
+#: Only the driver's own sessions may commit without the replica.
+ALONE = "SET synchronous_commit = local; SET application_name = 'failoverd driver'"
 REWOUND = "pg_rewind: Done!"
 
 
@@ -87,9 +89,7 @@ def diverge(alpha, beta):
 
 def churn(primary, segments=6):
     for _ in range(segments):
-        primary.sql(
-            "SET synchronous_commit = local", "UPDATE t SET n = n", "SELECT pg_switch_wal()"
-        )
+        primary.sql(ALONE, "UPDATE t SET n = n", "SELECT pg_switch_wal()")
     primary.sql("CHECKPOINT")
 
 
@@ -184,12 +184,15 @@ def test_settings_that_defeat_replication(alpha, beta):
     alpha.sql("ALTER SYSTEM SET synchronous_commit = off", "SELECT pg_reload_conf()")
     assert alpha.sql("SHOW synchronous_commit") == "on"
     for then in "SELECT pg_reload_conf()", "SELECT 'the next reload may come at any time'":
-        alpha.sql("ALTER SYSTEM SET synchronous_standby_names = 'ANY 1 (\"beta\", other)'", then)
+        with alpha.path("postgresql.auto.conf").open("a") as file:
+            print("synchronous_standby_names = 'ANY 1 (\"beta\", other)'", file=file)
+        alpha.sql(then)
         facts = alpha.status()
         assert facts["waits-for"] == "alpha" and "synchronous_standby_names" in facts["detail"]
         assert alpha.run("wait-for", WAIT_FOR="beta")["waits-for"] == "beta"
 
     beta.run("stop")
+    beta.path(beta.data + ".failoverd/shim").unlink()  # as just after an upgrade of failoverd
     beta.start_by_hand()
     beta.reaches("replica")
     beta.sql("ALTER SYSTEM SET fsync = off", "SELECT pg_reload_conf()")
@@ -264,6 +267,9 @@ def test_whoever_starts_the_server_gets_a_replica(alpha):
     alpha.crash()
     until(lambda: not os.path.exists(f"/proc/{postmaster}"))
     alpha.start_by_hand()
+    assert alpha.sql("SELECT pg_is_in_recovery()") == "t"
+    assert "started by hand" in alpha.reaches("stopped")["detail"]  # it lacks the shim
+    alpha.run("start")
     alpha.reaches("replica")
     assert alpha.run("promote")["state"] == "primary"
     alpha.insert(2)

@@ -91,7 +91,7 @@ def test_the_primary_names_what_a_move_would_lose(alpha):
 @pytest.mark.parametrize("version", [V17, "18"])
 def test_a_subscriber_gets_every_commit_once_and_none_that_is_undone(host):
     alpha, beta, subscriber = host("alpha"), host("beta"), host("Gamma-3")
-    alpha.configure("wal_level = logical")
+    alpha.configure("wal_level = logical\nlisten_addresses = '*'")
     alpha.as_postgres(f"echo {RULE} >>{alpha.config}/pg_hba.conf")
     alpha.lead()
     alpha.sql("CREATE PUBLICATION p FOR TABLE t")
@@ -522,6 +522,7 @@ def test_a_takeover_loses_no_row_of_a_subscription_that_has_the_default_settings
 @only_debian
 @pytest.mark.parametrize("obstacle", [None, "its own level", "pg_hba.conf"])
 def test_a_subscription_in_another_database_is_changed_or_reported(alpha, obstacle):
+    alpha.variables["PARAM_accept_async_commit"] = "yes"
     level = ", synchronous_commit = local" if obstacle == "its own level" else ""
     alpha.sql("CREATE DATABASE shop")
     alpha.sql(
@@ -541,7 +542,7 @@ def test_a_subscription_in_another_database_is_changed_or_reported(alpha, obstac
 @pytest.mark.parametrize("version", ["18"])
 def test_the_setting_that_holds_consumers_back_is_restored(alpha, beta):
     assert alpha.status()["waits-for"] == "beta"
-    alpha.sql("ALTER SYSTEM RESET synchronized_standby_slots")
+    alpha.as_postgres(f"sed -i /^synchronized_standby_slots/d {alpha.data}/postgresql.auto.conf")
     alpha.reload()
     assert alpha.status()["waits-for"] != "beta"
     assert alpha.run("wait-for", WAIT_FOR="beta")["waits-for"] == "beta"
@@ -555,10 +556,7 @@ def test_the_commit_level_of_a_database_is_no_pending_restart(alpha, beta):
         "ALTER DATABASE postgres SET synchronous_commit = local",
     )
     facts = alpha.status()
-    assert not problem(alpha, beta) and "ready" not in facts
-    assert facts["detail"] == (
-        "a takeover can lose commits of database postgres: reset synchronous_commit"
-    )
+    assert not problem(alpha, beta) and "ready" not in facts and "detail" not in facts
 
 
 @both_ends
@@ -611,6 +609,7 @@ def test_a_slot_that_has_exceeded_the_limit_is_reported(alpha):
 
 @only_debian
 def test_a_database_or_user_whose_commits_do_not_wait_is_reported(alpha):
+    alpha.variables["PARAM_accept_async_commit"] = "yes"
     alpha.sql("CREATE USER app", "ALTER DATABASE postgres SET synchronous_commit = remote_apply")
     assert "detail" not in alpha.status()
     for subject, named in (

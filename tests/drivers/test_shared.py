@@ -3,6 +3,7 @@
 
 import hmac
 import re
+import socket
 import subprocess
 import sys
 
@@ -98,3 +99,14 @@ async def main():
 asyncio.run(main())
 """
     assert run(code).split() == ["attempt", "None"]
+
+
+def test_a_server_in_a_unit_gets_the_libraries_of_the_unit_and_of_its_driver(tmp_path):
+    (log := tmp_path / "log").touch()
+    request = "\0".join([str(log), "2", "/usr/bin/printenv", "LD_PRELOAD", "LD_PRELOAD=libc.so.6"])
+    ours, theirs = socket.socketpair()
+    with ours, theirs:
+        ours.sendall(f"{len(request)}\n{request}".encode())
+        words = [sys.executable, "-BIS", DRIVERS / "unit.py"]
+        subprocess.run(words, stdin=theirs, env={"LD_PRELOAD": "libm.so.6"}, check=True)
+    assert log.read_text() == "libm.so.6:libc.so.6\n"

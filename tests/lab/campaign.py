@@ -94,7 +94,8 @@ class Campaign:
             for kind, times in sorted(self.silences.items())
         ) + (
             f"{sum(map(len, self.silences.values())):4} faults, "
-            f"{len(self.ledger.commits())} commits"
+            f"{len(self.ledger.commits())} commits, "
+            f"{self.ledger.program.text().count('cancelled')} cancels"
         )
 
     def settle(self):

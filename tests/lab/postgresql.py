@@ -44,6 +44,8 @@ class PostgresCluster(Cluster):
     """`keys` are further keys of the replicated resource. Other arguments are those of Cluster."""
 
     witness, version = "w1", None
+    #: The tests ask each copy at the address of its node.
+    listen = "*"
     resources = (RESOURCE, "db-ip")
 
     @staticmethod
@@ -142,7 +144,8 @@ class PostgresCluster(Cluster):
                 "--wal-segsize=1",
             ],
         )
-        for file, text in (("postgresql.conf", SETTINGS), ("pg_hba.conf", TRUST)):
+        settings = f"{SETTINGS}listen_addresses = '{self.listen}'"
+        for file, text in (("postgresql.conf", settings), ("pg_hba.conf", TRUST)):
             with open(self.config(name) / file, "a") as lines:
                 print(text, file=lines)
 

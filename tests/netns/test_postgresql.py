@@ -2,10 +2,23 @@
 """Real daemons with a real PostgreSQL lose no acknowledged commit. tests/systemd has the long
 campaigns under the shipped unit."""
 
+import shutil
+import subprocess
+
 import pytest
 
+from lab import paths
 from lab.campaign import Campaign
+from lab.earlier import git
+from lab.host import LabError
 from lab.postgresql import ADDRESS, PATIENCE, RESOURCE, ROLE, PostgresCluster
+
+#: Version 0.10.0, whose servers have no shim.
+WITHOUT_SHIM = "72327c01"
+
+
+class PrivateCluster(PostgresCluster):
+    listen = "localhost"
 
 
 @pytest.mark.ci
@@ -16,6 +29,55 @@ def test_no_acknowledged_commit_is_lost_in_a_short_campaign(make):
     kinds = ("move", "power_primary", "isolate_primary", "replica_then_primary")
     Campaign(cluster, cluster.ledger, ROLE, ADDRESS).run(1, len(kinds), kinds)
     assert [cluster.count(name) for name in cluster.nodes] == [100, 100]
+
+
+def test_a_client_with_a_query_timeout_loses_no_commit_in_a_partition(make):
+    """The primary is cut off from the other members, but not from its clients."""
+    cluster = make(PostgresCluster).boot().seed()
+    cluster.begin_writing()
+    Campaign(cluster, cluster.ledger, ROLE, ADDRESS).run(1, 1, ("isolate_primary",))
+    assert "cancelled" in cluster.ledger.program.text()
+
+
+def test_a_seed_opens_the_server_only_at_the_address_of_the_role(make):
+    cluster = make(PrivateCluster).boot().seed()
+    for node in "beta", "alpha":
+        cluster.commit(100)
+        for name in cluster.nodes:
+            with pytest.raises(LabError, match="connection to server .* failed"):
+                cluster.sql("SELECT 1", name)
+        cluster.must("w1", "move", ROLE, node, "--wait", timeout=PATIENCE)
+        assert cluster.wait_in_sync() == node
+    assert cluster.count() == 200
+
+
+def test_an_upgrade_keeps_the_servers_and_their_clients_and_says_what_is_left_to_do(make, tmp_path):
+    archive = git("archive", WITHOUT_SHIM, "drivers")
+    if archive.returncode != 0:
+        pytest.skip("the history is not available")
+    subprocess.run(["tar", "-xC", tmp_path], check=True, input=archive.stdout)
+    cluster = make(PrivateCluster, drivers=tmp_path / "drivers").boot().seed()
+    cluster.begin_writing()
+    started = on_all(cluster, "SELECT pg_postmaster_start_time()")
+    shutil.copytree(paths.DRIVERS, cluster.lab.directory / "drivers", dirs_exist_ok=True)
+    for name in cluster.nodes:
+        cluster.must(name, "reload")
+
+    def details():
+        return [cluster.status(name).copy(ROLE, name)["detail"] or "" for name in cluster.nodes]
+
+    remedy = "failoverd restart db --all-copies"
+    cluster.wait_for(lambda: all(remedy in each for each in details()), details, PATIENCE)
+    assert cluster.wait_in_sync() == "alpha"
+    assert on_all(cluster, "SELECT pg_postmaster_start_time()") == started
+    cluster.must("w1", *remedy.split()[1:], timeout=PATIENCE)
+    cluster.wait_for(
+        lambda: all(each.startswith("it listens on all addresses") for each in details()),
+        details,
+        PATIENCE,
+    )
+    assert "`param.listen = *`" in " ".join(cluster.command("beta", "check")[1].split())
+    assert on_all(cluster, "SELECT 1") == ["1", "1"] and cluster.ledger.violations(ADDRESS) == []
 
 
 def test_commits_continue_without_the_replica_although_the_settings_have_a_mistake(make):
@@ -29,15 +91,22 @@ def test_commits_continue_without_the_replica_although_the_settings_have_a_mista
     )
 
 
-def test_a_restart_keeps_unlogged_tables_and_a_move_says_that_it_empties_them(make):
+def test_no_planned_step_empties_unlogged_tables_until_a_parameter_accepts_that(make):
     cluster = make(PostgresCluster).boot().seed()
     cluster.sql("CREATE UNLOGGED TABLE cache AS SELECT 7")
+    assert cluster.command("w1", "move", ROLE, "beta", "--wait", timeout=PATIENCE)[0] != 0
+    for words in ("move", ROLE, "beta"), ("status", ROLE):
+        wait_told(cluster, "param.accept_unlogged_loss = yes", *words)
+    assert cluster.command("w1", "drain", "alpha")[0] != 0
     cluster.must("w1", "restart", ROLE, timeout=PATIENCE)
+    assert cluster.sql("TABLE cache", "alpha") == ["7"]
+    cluster.resource["param.accept_unlogged_loss"] = "yes"
+    cluster.write_configuration()
+    for name in cluster.members:
+        cluster.must(name, "reload", timeout=PATIENCE)
     assert cluster.wait_in_sync() == "alpha" and cluster.sql("TABLE cache") == ["7"]
-    cluster.wait_for(
-        lambda: "empties unlogged" in cluster.command("w1", "move", ROLE, "beta", "--dry-run")[1],
-        "the warning",
-    )
+    wait_told(cluster, "empties unlogged", "move", ROLE, "beta", "--dry-run")
+    cluster.must("w1", "move", ROLE, "beta", "--wait", timeout=PATIENCE)
 
 
 def test_a_killed_backend_causes_no_failover(make):

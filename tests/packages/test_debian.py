@@ -37,8 +37,10 @@ def test_no_file_is_in_the_package_of_the_daemon_and_in_that_of_the_web_server(u
 def test_the_drivers_and_their_drop_in_have_a_package_of_their_own(packages, unpacked):
     drivers, node = files_of(unpacked["failoverd-drivers"]), files_of(unpacked["failoverd"])
     assert "usr/lib/systemd/system/failoverd.service.d/failoverd-drivers.conf" in drivers
+    assert "usr/libexec/failoverd/drivers/postgresql-shim.so" in drivers
     assert not drivers & node and not (unpacked["failoverd"] / "usr/libexec").exists()
     assert "python3" in run("dpkg-deb", "--field", packages["failoverd-drivers"], "Depends")
+    assert "python3 (<<" not in run("dpkg-deb", "--field", packages["failoverd-drivers"], "Depends")
     assert "python3" not in run("dpkg-deb", "--field", packages["failoverd"], "Depends")
     # It finds its modules.
     driver = unpacked["failoverd-drivers"] / "usr/libexec/failoverd/drivers/postgresql"

@@ -24,13 +24,15 @@ def test_no_acknowledged_commit_is_lost_in_random_faults(database, witness):
 
 
 def test_the_oracle_notices_the_loss_of_commits_that_did_not_wait(database):
+    """Only the driver's own sessions may commit without the replica."""
     cluster = database().boot().seed()
     ledger = cluster.ledger
     ledger.sql(
         ADDRESS,
         """
         CREATE FUNCTION hurry() RETURNS trigger LANGUAGE plpgsql
-            AS 'BEGIN SET LOCAL synchronous_commit = local; RETURN NULL; END';
+            AS $$BEGIN SET LOCAL synchronous_commit = local;
+                SET LOCAL application_name = 'failoverd driver'; RETURN NULL; END$$;
         CREATE TRIGGER hurry AFTER INSERT ON entries EXECUTE FUNCTION hurry()""",
     )
     cluster.deafen("beta", "alpha")

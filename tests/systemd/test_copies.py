@@ -187,7 +187,8 @@ def test_a_replica_that_is_promoted_by_hand_is_replaced_and_its_writes_are_kept(
         "beta",
         """
         kill -STOP $(pgrep -x failoverd)
-        runuser -u postgres -- psql -c 'SET synchronous_commit = local' -c 'SELECT pg_promote()' \
+        PGAPPNAME='failoverd driver' runuser -u postgres -- \
+            psql -c 'SET synchronous_commit = local' -c 'SELECT pg_promote()' \
             -c "CREATE TABLE notes AS SELECT 'by hand'"
         kill -CONT $(pgrep -x failoverd)""",
     )

@@ -286,12 +286,32 @@ static enum code check_libraries(void *context, const char *name, const struct r
 
 /* Adds the rows that come from the daemon's status. Reports nothing if the daemon does not answer;
  * another row says that no daemon runs. */
+/* Shows what the replication drivers report about this node's copies, such as a line to add. The
+ * periodic check skips this, because `status` has these texts already. */
+static void check_copies(struct check *check, const cJSON *status)
+{
+	const struct setup *setup = &check->config->setup;
+	const cJSON *role;
+
+	cJSON_ArrayForEach(role, json_get(status, "roles"))
+	{
+		const char *detail =
+		    json_string(copy_on(role, setup->members[setup->self].name), "detail", NULL);
+
+		if (detail != NULL && !check->is_periodic)
+			check_warning(check,
+			              check_name(json_string(role, "name", "?"), "data").text, "%s",
+			              detail);
+	}
+}
+
 void check_status(struct check *check)
 {
 	cJSON *status = check_ask_status(check);
 
 	check_strays(check, status);
 	check_conflicts(check, status);
+	check_copies(check, status);
 	check_reload(check, status);
 	if (status != NULL)
 		check_applied_copy(check);

@@ -1,11 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 """Clients of PostgreSQL that insert numbered rows, and record each commit that is acknowledged.
 
-writing.py describes the arguments.
+writing.py describes the arguments. Every second impatient writer has a query timeout, as client
+libraries do: it cancels a slow commit, prints "cancelled", and believes the server's answer.
 """
 
+import ctypes
 import select
 import sys
+import threading
 
 import psycopg2
 from psycopg2.extensions import POLL_OK, POLL_READ
@@ -23,6 +26,23 @@ OPTIONS = {
     "keepalives_interval": 1,
     "keepalives_count": 127,
 }
+#: Writers with less patience than this count as impatient. Both are in seconds.
+PATIENT, QUERY_TIMEOUT = 60, 0.5
+LIBPQ = ctypes.CDLL("libpq.so.5")
+LIBPQ.PQgetCancel.restype = ctypes.c_void_p
+
+
+def cancel(connection):
+    """Sends a cancel request in the background. psycopg2's own would hold up all threads while the
+    server cannot be reached."""
+    request = ctypes.c_void_p(LIBPQ.PQgetCancel(ctypes.c_void_p(connection.pgconn_ptr)))
+
+    def send():
+        if LIBPQ.PQcancel(request, ctypes.create_string_buffer(256), 256):
+            print("cancelled", flush=True)
+        LIBPQ.PQfreeCancel(request)
+
+    threading.Thread(target=send).start()
 
 
 def finish(connection, patience):
@@ -42,6 +62,11 @@ class PostgresWriter(Writer):
     def ask(self, connection, *statement):
         with connection.cursor() as cursor:
             cursor.execute(*statement)
+            if self.index % 2 and self.patience < PATIENT:
+                try:
+                    finish(connection, QUERY_TIMEOUT)
+                except TimeoutError:
+                    cancel(connection)
             finish(connection, self.patience)
             return cursor.fetchone()[0]
 

@@ -4,7 +4,7 @@
 usage: PROGRAM FILE PERIOD ADDRESS:PATIENCE...
 
 Each address gets a writer, which begins a commit every PERIOD seconds. After PATIENCE seconds
-without an answer it drops the connection. It never cancels a commit, and uses no number twice.
+without an answer it drops the connection. It uses no number twice.
 """
 
 import os

@@ -1,0 +1,97 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Loads the library from drivers/shim into the server, and tells it where to listen."""
+
+import os
+
+import driver
+from driver import Failure, param
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from postgres.server import Server
+
+LIBRARY = os.path.dirname(os.path.abspath(driver.__file__)) + "/postgresql-shim.so"
+# Files in the driver's directory beside the data.
+ADDRESSES = "addresses"
+MARK = "shim"  # identifies the last postmaster that has loaded the library
+WAY_OUT = (
+    "repair the package failoverd-drivers, or add `param.shim = no` to accept that cancelled "
+    "commits can be lost, and that the server listens on all addresses"
+)
+
+
+def is_wanted() -> bool:
+    return param("shim") != "no"
+
+
+def allows_async_commits() -> bool:
+    return param("accept_async_commit") == "yes"
+
+
+def is_loaded(server: "Server") -> bool:
+    return driver.read(server.beside(MARK)) == server.identity()
+
+
+def makes_all_commits_wait(server: "Server") -> bool:
+    return is_loaded(server) and not allows_async_commits()
+
+
+def is_bypassed(server: "Server") -> bool:
+    """Returns whether another program has started the running server. A server that has run since
+    before the library was installed does not count."""
+    return is_wanted() and driver.read(server.beside(MARK)) not in (None, server.identity())
+
+
+def missing_library(_: "Server") -> "str | None":
+    is_missing = is_wanted() and not os.access(LIBRARY, os.R_OK)
+    return f"{LIBRARY} cannot be read: {WAY_OUT}" if is_missing else None
+
+
+def addresses() -> str:
+    """Returns the list of addresses for the library: see drivers/shim/sockets.c."""
+    if param("listen"):
+        return ""
+    nodes, for_clients = driver.nodes(), driver.role_addresses()
+    own = [each for each in nodes.get(driver.variable("NODE"), []) if each not in for_clients]
+    uses = {"c": for_clients, "n": own, "p": [each for some in nodes.values() for each in some]}
+    return "".join(f"{use}{address}\n" for use in uses for address in uses[use])
+
+
+def prepare(server: "Server", variables: dict[str, str], is_private: bool) -> None:
+    """Adds to the environment of a server what makes it load the library. A private server gets no
+    further addresses."""
+    if problem := missing_library(server):
+        raise Failure(problem)
+    if not is_wanted():
+        return
+    driver.write(server.beside(ADDRESSES), "" if is_private else addresses())
+    variables["LD_PRELOAD"] = ":".join(filter(None, [variables.get("LD_PRELOAD"), LIBRARY]))
+    variables["FAILOVERD_SHIM"] = server.beside()
+    if allows_async_commits():
+        variables["FAILOVERD_SHIM_ASYNC"] = "yes"
+
+
+def verify(server: "Server", lock: list[str]) -> None:
+    """Stops a server that has opened its sockets without the library. The dynamic linker goes on
+    without a library that it cannot load, and ignores LD_PRELOAD for a privileged program.
+    `lock` has the lines of the server's lock file."""
+    if is_wanted() and driver.read(server.beside(MARK)) != " ".join(lock[0:3:2]):
+        server.stop(0)
+        raise Failure(
+            f"the server has not loaded {LIBRARY}: {WAY_OUT}"
+            if lock[4]
+            else "the server has no local socket: see unix_socket_directories"
+        )
+
+
+def renew_addresses(server: "Server") -> None:
+    """Tells a running server of a change of the nodes or of the role's addresses."""
+    if is_loaded(server) and driver.write(server.beside(ADDRESSES), addresses()):
+        server.connect()  # the library reads the file after each connection
+
+
+def warning(server: "Server") -> "str | None":
+    if is_loaded(server):
+        return None
+    restart = f"run failoverd restart {driver.variable('ROLE')} --all-copies"
+    return f"a cancelled commit can be lost: {restart if is_wanted() else 'remove param.shim'}"

@@ -1,0 +1,156 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Keeps the server from acknowledging a commit that its synchronous replicas lack.
+ *
+ * PostgreSQL ends the wait for them at a cancel, with a warning and success. The hook for that
+ * warning waits on. Ending the session would not be enough: the rows would become visible, and a
+ * client that repeats its INSERT ... ON CONFLICT DO NOTHING would get success without any wait.
+ */
+#include "shim.h"
+
+#include <string.h>
+#include <strings.h>
+#include <sys/socket.h>
+
+/* A client that has cancelled keeps its connection for a second, in which a healthy replica
+ * confirms the commit. */
+enum { POLLS = 100, POLL_US = 10000 };
+
+static enum { NOT_WAITING, WAITING, INTERRUPTED } wait_state;
+static bool allows_async;
+static pg_report_hook *next_report_hook;
+static pg_setting_hook *next_setting_hook;
+static pg_utility_hook *next_utility_hook;
+
+/* Returns whether the replicas have confirmed this process's last WAL record. Unless `may_block`,
+ * a pretended cancel makes the server return at once. */
+static bool is_confirmed(bool may_block)
+{
+	SyncRepCleanupAtProcExit(); /* this only leaves the queue of waiting processes */
+	wait_state = WAITING;
+	QueryCancelPending = !may_block;
+	SyncRepWaitForLSN(XactLastRecEnd, true);
+	QueryCancelPending = false;
+	return wait_state == WAITING && !ProcDiePending;
+}
+
+/* An error would tell the client that the transaction was rolled back. Only the loss of the
+ * connection means that the outcome is unknown. */
+static void hang_up(void)
+{
+	shim_report(PG_WARNING, "the connection is closed,",
+	            "because no replica has confirmed the commit yet; its outcome is unknown");
+	if (MyProcPort != NULL)
+		(void)shutdown(MyProcPort->socket, SHUT_RDWR);
+}
+
+static void finish_wait(void)
+{
+	for (int i = 0; i < POLLS && !ProcDiePending; i++) {
+		if (is_confirmed(false))
+			return;
+		pg_usleep(POLL_US);
+	}
+	hang_up();
+	while (!ProcDiePending && !is_confirmed(true))
+		continue;
+	ProcDiePending = InterruptPending = true;
+}
+
+static void on_report(struct pg_report *report)
+{
+	if (report->level != PG_WARNING || report->function == NULL ||
+	    strcmp(report->function, "SyncRepWaitForLSN") != 0) {
+		if (next_report_hook != NULL)
+			next_report_hook(report);
+		return;
+	}
+	report->goes_to_log = report->goes_to_client = false;
+	if (wait_state != NOT_WAITING) {
+		wait_state = INTERRUPTED;
+		return;
+	}
+	finish_wait();
+	wait_state = NOT_WAITING;
+}
+
+static bool is_one_of(const char *text, const char *const words[])
+{
+	for (; *words != NULL; words++)
+		if (strcasecmp(text, *words) == 0)
+			return true;
+	return false;
+}
+
+/* Gives a setting `value` until the transaction ends, if it has one of the values `unsafe`. */
+static void override(const char *name, const char *const unsafe[], const char *value)
+{
+	if (is_one_of(GetConfigOption(name, false, false), unsafe))
+		(void)set_config_option(name, value, PG_SET_BY_SUPERUSER, PG_SET_IN_SESSION,
+		                        PG_SET_LOCAL, true, PG_ERROR, false);
+}
+
+/* The driver and autovacuum have to work while no replica does, and write no data of users. */
+static bool may_commit_alone(void)
+{
+	return allows_async ||
+	       (application_name != NULL && strcmp(application_name, "failoverd driver") == 0) ||
+	       strcmp(GetBackendTypeDesc(MyBackendType), "autovacuum worker") == 0;
+}
+
+static void prepare_wait(void)
+{
+	/* The server calls no hook for a warning that it would not log. */
+	static const char *const silent[] = {"error", "log", "fatal", "panic", NULL};
+	static const char *const async[] = {"off", "local", "remote_write", NULL};
+
+	override("log_min_messages", silent, "warning");
+	if (!may_commit_alone())
+		override("synchronous_commit", async, "on");
+}
+
+static void on_transaction(int event, void *context)
+{
+	(void)context;
+	if ((event == PG_PRE_COMMIT || event == PG_PRE_PREPARE) && GetTopTransactionIdIfAny() != 0)
+		prepare_wait();
+}
+
+static void on_utility(void *statement, const char *text, bool is_read_only, int context,
+                       void *parameters, void *environment, void *receiver, void *result)
+{
+	/* These wait before their own transaction ends. */
+	static const char *const waiting[] = {"COMMIT PREPARED", "ROLLBACK PREPARED", NULL};
+
+	if (is_one_of(GetCommandTagName(CreateCommandTag(statement)), waiting))
+		prepare_wait();
+	next_utility_hook(statement, text, is_read_only, context, parameters, environment, receiver,
+	                  result);
+}
+
+/* The name is NULL for ALTER SYSTEM RESET ALL. The server has not changed its file yet. */
+static void on_setting(int access, unsigned catalog, const char *name, int right, void *more)
+{
+	static const char *const owned[] = {"synchronous_standby_names",
+	                                    "synchronized_standby_slots", NULL};
+
+	if (right == PG_RIGHT_TO_ALTER_SYSTEM && (name == NULL || is_one_of(name, owned)))
+		shim_report(PG_ERROR, name != NULL ? name : "synchronous_standby_names",
+		            "cannot be changed, because a takeover could then lose commits; "
+		            "see min_copies in failoverd-replication(7)");
+	if (next_setting_hook != NULL)
+		next_setting_hook(access, catalog, name, right, more);
+}
+
+void commits_protect(bool may_be_async)
+{
+	allows_async = may_be_async;
+	next_report_hook = emit_log_hook;
+	emit_log_hook = on_report;
+	next_setting_hook = object_access_hook_str;
+	object_access_hook_str = on_setting;
+	next_utility_hook =
+	    ProcessUtility_hook != NULL ? ProcessUtility_hook : standard_ProcessUtility;
+	ProcessUtility_hook = on_utility;
+	RegisterXactCallback(on_transaction, NULL);
+}
