@@ -503,7 +503,8 @@ def test_a_rebuild_that_is_killed_leaves_no_copy_that_counts(alpha, beta, progra
         assert alpha.status() == {"state": "empty"}
         assert alpha.attempt("start") != 0 and alpha.attempt("create") != 0
     else:
-        assert alpha.status() == {"state": "stopped", "id": "00000001", "kept": "yes"}
+        facts = {"state": "stopped", "id": "00000001", "kept": "yes", "user-data": "yes"}
+        assert alpha.status() == facts
     alpha.join(beta)
     until(lambda: alpha.rows() == "1 3")
     assert len(alpha.kept()) == (program == "pg_basebackup")
