@@ -149,7 +149,8 @@ def test_a_commit_waits_for_all_and_continues_when_one_is_dropped(host, alpha, b
     gamma = host("Gamma-3")
     for each in alpha, beta, gamma:
         each.variables["NODES"] = nodes("alpha", "beta", "Gamma-3")
-    assert gamma.attempt("rebuild", PRIMARY="alpha") != 0 and "pg_hba.conf" in gamma.output
+    assert gamma.attempt("rebuild", PRIMARY="alpha") != 0  # it is no peer yet
+    assert "Connection reset" in gamma.output or "closed the connection" in gamma.output
     alpha.status()
     gamma.join(alpha)
     assert alpha.run("wait-for", WAIT_FOR="beta,Gamma-3")["waits-for"] == "beta,Gamma-3"
