@@ -91,7 +91,8 @@ static const struct shipped {
      {"disk", ""}},
     {"mariadb",
      "mysql",
-     "basedir, ca, config, copy_port, data, listen, log, options, port, tls",
+     "accept_killed_commits, accept_nontransactional, accept_unlogged_writes, basedir, ca, "
+     "config, copy_port, data, listen, log, options, port, tls",
      {"data", "config"}},
     {"postgresql",
      "postgres",
@@ -100,11 +101,11 @@ static const struct shipped {
      {"data", "config"}},
     {"redis",
      "redis",
-     "ca, config, directory, port, program, tls, tls_port",
+     "appendonly, ca, config, directory, listen, port, program, tls, tls_port",
      {"directory", "config"}},
     {"valkey",
      "valkey",
-     "ca, config, directory, port, program, tls, tls_port",
+     "appendonly, ca, config, directory, listen, port, program, tls, tls_port",
      {"directory", "config"}},
 };
 

@@ -20,6 +20,20 @@ endif
 install_data('mariadb', install_dir: drivers_directory, install_mode: 'rwxr-xr-x')
 install_subdir('maria', install_dir: drivers_directory, exclude_directories: '__pycache__')
 install_data('aside.py', 'certificate.py', 'unit.py', 'trees.py', install_dir: drivers_directory)
+install_data('reach.py', install_dir: drivers_directory)
+# Servers load these, so they must suit those programs, however ours are linked or instrumented.
+foreach name : ['mariadb', 'reach']
+  if get_option('static')
+    custom_target(input: 'preload' / name + '.c', output: 'libfailoverd-' + name + '.so',
+      command: [cc.cmd_array(), '-std=c2x', '-D_GNU_SOURCE', '-O2', '-s', '-fPIC', '-shared',
+        '-Wl,-z,relro,-z,now', hardening[0], '@INPUT@', '-o', '@OUTPUT@'],
+      install: true, install_dir: drivers_directory)
+  else
+    shared_module('failoverd-' + name, 'preload' / name + '.c',
+      override_options: ['b_sanitize=none', 'b_coverage=false'],
+      install: true, install_dir: drivers_directory)
+  endif
+endforeach
 install_data('redis', 'directory', install_dir: drivers_directory, install_mode: 'rwxr-xr-x')
 install_data('redis', rename: 'valkey', install_dir: drivers_directory, install_mode: 'rwxr-xr-x')
 install_subdir('keyvalue', install_dir: drivers_directory, exclude_directories: '__pycache__')

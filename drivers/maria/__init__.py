@@ -4,6 +4,9 @@
     layout     where the files are, and the settings
     client     connections, through PyMySQL
     server     the server process
+    listening  where the server can be reached
+    commits    the library that holds killed commits, and notices unlogged writes
+    tables     the users' tables
     tls        how a node authenticates the other
     access     the accounts, and connections to the other node
     gtid       positions, and whether one history contains another

@@ -6,6 +6,7 @@ the replication status, and which events are enabled. It cannot read other table
 """
 
 import driver
+import reach
 from driver import Failure
 from maria import client, layout, tls
 from maria.server import MIXED, Server
@@ -17,6 +18,8 @@ GRANTS = (
     "REPLICATION SLAVE, SLAVE MONITOR ON *.*",
     "SELECT (db, name, modified, status) ON mysql.event",
 )
+#: A right on this database, which does not exist, tells the other node of layout.UNLOGGED.
+UNLOGGED_SIGN = "failoverdunlogged"
 CHECK_EVERY = 5  # seconds
 UNKNOWN_THREAD = 1094
 NO_SUCH_ACCOUNT = (1133, 1141)
@@ -38,18 +41,18 @@ def digest() -> str:
     return driver.sha256(" ".join(parts).encode()).hex()
 
 
-def end_sessions(server: Server, ids: list[str], what: str = "CONNECTION") -> None:
+def end_sessions(server: Server, ids: list[str]) -> None:
     for each in ids:
         try:
-            server.sql.run(f"KILL {what} {int(each)}")
+            server.sql.run(f"KILL {int(each)}")
         except client.Error as error:
-            if error.code not in (UNKNOWN_THREAD, 1957):  # the session or query has ended
+            if error.code != UNKNOWN_THREAD:  # the session has ended
                 raise
 
 
 def end_clients(server: Server) -> None:
-    """Closes all client sessions. Do not call this while a commit is waiting, because killing that
-    session would acknowledge the other commits in its group."""
+    """Closes all client sessions. Do not call this while a commit is waiting: in a server that
+    lacks the library of commits.py, that would acknowledge the other commits in its group."""
     spared = (USER, LOCAL_USER, "system user", "event_scheduler")
     sessions = server.sql.rows("SHOW PROCESSLIST")
     end_sessions(server, [each["Id"] for each in sessions if each["User"] not in spared])
@@ -76,20 +79,23 @@ def repair_local_account(server: Server) -> None:
 def description(server: Server) -> str:
     """Text that changes when the account, the credentials or the server process changes."""
     rows = show(server, f"GRANTS FOR {ACCOUNT}") + show(server, f"CREATE USER {ACCOUNT}")
+    rows += [[UNLOGGED_SIGN]] * server.has(layout.UNLOGGED)
     return f"{digest()} {server.own_pid()} {driver.sha256(repr(rows).encode()).hex()}"
 
 
 def admit(server: Server) -> None:
-    """Installs the account and the certificate, and closes sessions that used older credentials."""
+    """Installs the peers, the account and the certificate. Closes sessions of older credentials."""
     before = driver.read(server.own(layout.ADMITTED), "")
     if before == description(server):
         return
+    reach.note_peers(server.own(layout.PEERS))
     if tls.provide(server):
         server.sql.run("FLUSH LOCAL SSL")
+    grants = [*GRANTS, *[f"SELECT ON {UNLOGGED_SIGN}.*"] * server.has(layout.UNLOGGED)]
     server.sql.run(
         f"CREATE OR REPLACE USER {ACCOUNT} IDENTIFIED BY '{password()}'"
         f" REQUIRE {'SSL' if driver.wants_tls() else 'NONE'} PASSWORD EXPIRE NEVER",
-        *(f"GRANT {grant} TO {ACCOUNT}" for grant in GRANTS),
+        *(f"GRANT {grant} TO {ACCOUNT}" for grant in grants),
         "FLUSH LOCAL HOSTS",  # failed handshakes may have got the other node blocked
     )
     if not before.startswith(digest()):
@@ -121,6 +127,7 @@ def connect(server: Server, node: str, seconds: float) -> client.Connection:
                 f"the server on {node}",
                 seconds / len(addresses),
                 host=address,
+                bind_address=reach.source_for(address) or None,
                 port=server.extra_port(),
                 user=USER,
                 password=password(),

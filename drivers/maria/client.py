@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Connections to a server, through PyMySQL. All values are text, and all errors are failures."""
 
+import os
 import select
 import site
 import sys
@@ -23,8 +24,11 @@ except ImportError:
 #: The administrator's global settings must not change what the driver's statements do.
 SESSION = (
     "SET sql_log_bin = 0, sql_mode = '', lock_wait_timeout = 1, max_statement_time = 0,"
-    " wait_timeout = 31536000, sql_select_limit = DEFAULT, autocommit = 1, tx_read_only = 0"
+    " wait_timeout = 31536000, sql_select_limit = DEFAULT, autocommit = 1, tx_read_only = 0,"
+    " sql_log_off = 1, slow_query_log = 0"  # some statements contain passwords
 )
+#: A flag of COM_BINLOG_DUMP: the server ends the stream at the end of the log.
+DUMP_NON_BLOCK = 1
 
 
 class Error(Failure):
@@ -91,6 +95,18 @@ class Connection:
         """The status variables that begin with `prefix`, keyed by the rest of the name."""
         rows = self.query(f"SHOW GLOBAL STATUS LIKE '{prefix}%'")
         return {name[len(prefix) :]: value for name, value in rows}
+
+    def read_binlog(self, name: str, offset: int) -> None:
+        """Reads the binary log from this place to its end, and discards the events."""
+        request = offset.to_bytes(4, "little") + DUMP_NON_BLOCK.to_bytes(2, "little") + bytes(4)
+        try:
+            self.link._execute_command(
+                pymysql.constants.COMMAND.COM_BINLOG_DUMP, request + os.fsencode(name)
+            )
+            while not self.link._read_packet().is_eof_packet():
+                pass
+        except (pymysql.MySQLError, OSError) as error:
+            raise Error(self.who, error) from None
 
     def is_idle(self) -> bool:
         """False if the connection has failed, or if the server has closed it."""

@@ -53,6 +53,8 @@ def apply_relay_logs(server: Server) -> None:
 def create(server: Server) -> None:
     preflight.check(server)
     check_is_no_replica(server)
+    if not server.data_id():
+        preflight.check_seed(server)
     os.makedirs(server.data, 0o700, exist_ok=True)
     driver.check_writable(server.data)
     server.stop()

@@ -21,6 +21,7 @@ ALTERED = "failoverd.altered"  # the reason why the GTIDs may not describe the d
 INCOMPLETE = "failoverd.incomplete"  # the reason why the copy may lack acknowledged commits
 CANARY = "failoverd.canary"  # the path of the canary; see canary.py
 RETAINED = "failoverd.relay."  # the stem of the links; see retention.py
+UNLOGGED = "failoverd.unlogged"  # a session has written with sql_log_bin = 0; see commits.py
 EVENTS = "failoverd.events"  # see events.py
 RELAY = "failoverd-relay"  # the stem of the relay logs
 RECEIVED = "failoverd.received"  # see relay.py
@@ -29,6 +30,8 @@ CONNECTION_FILES = ("master.info", "relay-log.info")
 OWN = ".failoverd"
 # Files in that directory.
 MANAGED = "managed"  # failoverd-mariadb.conf looks for it
+CONFINED = "confined"  # no server has been opened to all networks here; see listening.py
+PEERS = "peers"  # see reach.py
 PROCESS = "process"  # identifies the server that the driver has started last
 PROMOTED = "promoted"  # identifies the server that may have been made writable
 WAITING = "waiting"  # the node for which the primary waits
@@ -99,14 +102,15 @@ def assignments(settings: dict[str, str]) -> str:
     return ", ".join(f"GLOBAL {name} = {value}" for name, value in settings.items())
 
 
-def spawn(words: list[str], output: int, **how: "Any") -> int:
-    """Starts a program without input, and returns its process id."""
+def spawn(words: list[str], output: int, more: "dict[str, str] | None" = None, **how: "Any") -> int:
+    """Starts a program without input and with `more` variables, and returns its process id."""
     actions = [
         (os.POSIX_SPAWN_OPEN, 0, os.devnull, os.O_RDONLY, 0),
         (os.POSIX_SPAWN_DUP2, output, 1),
         (os.POSIX_SPAWN_DUP2, output, 2),
     ]
-    return os.posix_spawn(words[0], words, environment(), file_actions=actions, **how)
+    variables = {**environment(), **(more or {})}
+    return os.posix_spawn(words[0], words, variables, file_actions=actions, **how)
 
 
 def environment() -> dict[str, str]:
@@ -118,6 +122,10 @@ def program(name: str) -> str:
         if os.path.exists(path := f"{param('basedir', '/usr')}/{directory}/{name}"):
             return path
     raise Failure(f"{name} is not installed: install MariaDB (not MySQL), or set param.basedir")
+
+
+def version_command() -> list[str]:
+    return [program("mariadbd"), "--no-defaults", "--version"]
 
 
 def output_of(name: str, *arguments: str) -> str:
@@ -191,8 +199,15 @@ class Layout:
     def claim(self) -> None:
         """Creates DATA/.failoverd, which keeps the distribution's unit from starting the server."""
         os.makedirs(self.own(), 0o700, exist_ok=True)
-        if driver.write(self.own(MANAGED), ""):
+        if not os.path.exists(self.own(MANAGED)):
+            driver.write(self.own(CONFINED), "")
+            driver.write(self.own(MANAGED), "")
             driver.sync(self.data)
+
+    def is_from_older_release(self) -> bool:
+        """Whether release 0.10.0 has run the server here. No new rule may lock its clients out, or
+        keep the role from moving during the upgrade."""
+        return os.path.exists(self.own(MANAGED)) and not os.path.exists(self.own(CONFINED))
 
     def is_whole(self) -> bool:
         return self.has("mysql/db.frm")
@@ -241,6 +256,5 @@ class Layout:
             "socket": self.socket(),
             "port": str(self.port()),
             "extra_port": str(self.extra_port()),
-            "bind_address": param("listen", "*"),
             "skip_networking": "0",
         }

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """What the driver refuses to run, because it could not keep its promise. Nothing is changed."""
 
+import os
+
 import driver
 from driver import Failure
 from maria import layout, tls
@@ -14,6 +16,8 @@ FORBIDDEN = (
     " replicate_wild_ignore_table slave_skip_errors encrypt_binlog skip_grant_tables"
     " skip_log_bin disable_log_bin innodb_read_only"
 ).split()
+#: The endings of options whose values must not be in the process list.
+SECRET_OPTIONS = ("password", "token", "filekey")
 
 
 def check_settings(server: layout.Layout) -> None:
@@ -36,4 +40,18 @@ def check(server: layout.Layout) -> None:
     if tuple(map(int, words.split(".")[:2])) < OLDEST:
         raise Failure(f"MariaDB {words.partition('-')[0]} is too old: install 10.11 or later")
     check_settings(server)
-    from maria import client  # noqa: F401 (it fails without PyMySQL)
+    from maria import client, listening  # noqa: F401 (the first fails without PyMySQL)
+
+    listening.check(server)
+
+
+def check_seed(server: layout.Layout) -> None:
+    """What only data that is new to the role is refused for, so that no role stays down."""
+    from maria import commits, tables
+
+    for word in driver.param("options", "").split():
+        if (name := word.partition("=")[0]).endswith(SECRET_OPTIONS):
+            raise Failure(f"any user could read {name} in param.options: use an option file")
+    commits.check()
+    if os.path.isdir(server.data):
+        tables.check(server)

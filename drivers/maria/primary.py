@@ -145,8 +145,18 @@ def demote(server: Server) -> None:
             server.stop()
 
 
+def has_waiting_commits(server: Server) -> bool:
+    try:
+        return server.is_open() and server.waiting_commits() > 0
+    except Failure:
+        return False
+
+
 def stop(server: Server) -> None:
-    """Demotes first, because a shutdown would complete waiting commits. The relay logs are kept."""
+    """Demotes first, because a shutdown would complete waiting commits, or wait with them. The
+    relay logs are kept."""
     if server.may_be_writable() or not server.own_pid():
         demote(server)
+    elif has_waiting_commits(server):  # an administrator has written in spite of the demotion
+        server.kill()
     server.stop()

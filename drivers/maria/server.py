@@ -194,17 +194,18 @@ class Server(layout.Layout):
         theirs = self.settings().get("init_file")
         driver.write(
             self.own("init.sql"),
-            "SET sql_log_bin = 0, tx_read_only = 0;\n"
+            "SET sql_log_bin = 0, tx_read_only = 0, sql_log_off = 1, slow_query_log = 0;\n"
             + "".join(f"{statement};\n" for statement in self.account_statements())
             + (driver.read(os.path.join(self.data, theirs), "") if theirs else ""),
         )
         return self.own("init.sql")
 
     def command(self, more: "Mapping[str, str]") -> list[str]:
-        from maria import canary, tls
+        from maria import canary, listening, tls
 
         settings = {
             **self.required(),
+            "bind_address": listening.plan(self)[0],
             **tls.provide(self),
             **canary.renew(self),
             "server_id": str(int.from_bytes(os.urandom(4), sys.byteorder) | 1 << 16),
@@ -217,6 +218,20 @@ class Server(layout.Layout):
             *param("options", "").split(),
             *(f"--{name.replace('_', '-')}={value}" for name, value in settings.items()),
         ]
+
+    def preloads(self) -> dict[str, str]:
+        """The variables with which the server loads the driver's libraries. A server that cannot
+        hold killed commits starts anyway, because only `create` may refuse that."""
+        import reach
+        from maria import commits, listening
+
+        libraries = [reach.library(commits.LIBRARY)] if commits.can_hold() else []
+        variables = {commits.UNLOGGED_VARIABLE: self.file(layout.UNLOGGED)}
+        if listening.check(self):
+            libraries.append(reach.library())
+            variables.update(reach.variables(listening.plan(self)[1], self.own(layout.PEERS)))
+        theirs = os.environ.get("LD_PRELOAD", "").split()
+        return {**variables, "LD_PRELOAD": " ".join(libraries + theirs)}
 
     def open_log(self) -> int:
         if os.path.isfile(self.log()) and os.path.getsize(self.log()) > LOG_BYTES:
@@ -236,12 +251,12 @@ class Server(layout.Layout):
         self.claim()
         for name in layout.CONNECTION_FILES:  # a power cut may have torn them; see relay.py
             driver.remove(self.file(name))
-        words, log = self.command(more or {}), self.open_log()
+        words, variables, log = self.command(more or {}), self.preloads(), self.open_log()
         offset = len(driver.read(self.log(), ""))
-        if pids := unit.spawn(words, layout.environment(), self.log()):
+        if pids := unit.spawn(words, {**layout.environment(), **variables}, self.log()):
             pid, child = pids
         else:
-            pid = child = layout.spawn(words, log, setsid=True)
+            pid = child = layout.spawn(words, log, variables, setsid=True)
         os.close(log)
         driver.write(self.own(layout.PROCESS), identity(pid))
 

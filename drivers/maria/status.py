@@ -5,7 +5,7 @@ import aside
 import driver
 import unit
 from driver import Failure
-from maria import layout, preflight
+from maria import layout, preflight, tables
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -46,10 +46,21 @@ def confirmed(server: "Server", node: str) -> "int | None":
     return gtid.position(state["Gtid_IO_Pos"]) if is_ours else None
 
 
-def stuck_queries(server: "Server") -> list[str]:
-    rows = server.sql.query(f"""SELECT query_id FROM information_schema.processlist
-        WHERE state = '{AWAITS_ACK}' AND time_ms > 1000""")
-    return [query for (query,) in rows]
+def has_stuck_commits(server: "Server") -> bool:
+    return bool(
+        server.sql.query(f"""SELECT 1 FROM information_schema.processlist
+            WHERE state = '{AWAITS_ACK}' AND time_ms > 1000""")
+    )
+
+
+def release(server: "Server", end: tuple[str, int]) -> None:
+    """A replica that has reconnected does not acknowledge what it already had."""
+    from maria import commits
+
+    try:
+        commits.acknowledge(server, *end)
+    except Failure as failure:  # a primary without a status would lose its role
+        driver.say(f"cannot release the commits that the replica has: {failure}")
 
 
 def has_third_replica(server: "Server", clients: int, expected: int) -> bool:
@@ -77,15 +88,16 @@ def forget_foreign_domains(server: "Server") -> None:
 
 
 def of_primary(server: "Server") -> "Facts":
-    """The order matters: waiting commits first, then the own position, then the replica's."""
-    from maria import access, events, gtid
+    """The order matters: the end of the log first, then the own position, then the replica's."""
+    from maria import access, commits, events, gtid
 
     counters = server.sql.counters("Rpl_semi_sync_master_")
-    stuck = stuck_queries(server) if counters["wait_sessions"] != "0" else []
+    is_stuck = counters["wait_sessions"] != "0" and has_stuck_commits(server)
+    end = commits.end_of_binlog(server) if is_stuck else None
     variables = server.sql.variables(*VARIABLES)
     logged, replicated = variables["gtid_binlog_pos"], variables["gtid_slave_pos"]
     position = gtid.position(logged, own_domains := gtid.within(replicated, logged))
-    if gtid.parse(own_domains) != gtid.parse(replicated) and not stuck:
+    if gtid.parse(own_domains) != gtid.parse(replicated) and not is_stuck:
         forget_foreign_domains(server)
     awaited, problem = driver.read(server.own(layout.WAITING), ""), unsafe(variables, SAFE)
     if not server.may_be_writable():
@@ -105,9 +117,8 @@ def of_primary(server: "Server") -> "Facts":
     elif received is not None:
         # The server counts a transaction before it is on the disk, but sends it only afterwards.
         facts.update({f"replica.{node}": received, "durable": min(received, position)})
-        if received >= position:
-            # A replica that has reconnected does not acknowledge what it already had.
-            access.end_sessions(server, stuck, "QUERY ID")
+        if end and received >= position:
+            release(server, end)
     return {**facts, "detail": problem or events.warning(server)}
 
 
@@ -184,13 +195,14 @@ def keep_up(server: "Server", facts: "Facts") -> "Facts":
     return {"detail": unit.warning(server.own_pid(), "failoverd-mariadb(7)")}
 
 
-def warnings(server: "Server", facts: "Facts") -> list[str]:
+def warnings(server: "Server", facts: "Facts") -> "Facts":
     from maria import access, upkeep
 
     if not access.has_credentials(server):
-        return []
+        return {}
     follows = "" if facts.get("detail") else str(facts.get("follows", ""))
-    return upkeep.findings(server, facts["state"] == "primary", follows)
+    found = upkeep.findings(server, facts["state"] == "primary", follows)
+    return {"detail": "; ".join(found), "ready": None if upkeep.is_ready() else "no"}
 
 
 def check_disk(server: "Server", facts: "Facts") -> "Facts":
@@ -218,10 +230,11 @@ def of_running(server: "Server") -> "Facts":
     is_writable = server.sql.value("@@read_only") in ("0", "OFF")
     facts = of_primary(server) if is_writable else of_replica(server)
     disk = check_disk(server, facts)
-    details = [each.get("detail") for each in (disk, facts, keep_up(server, facts))]
-    details += warnings(server, facts)
+    kept_up, found = keep_up(server, facts), warnings(server, facts)
+    details = [each.get("detail") for each in (disk, facts, kept_up, found)]
     return {
         **facts,
+        **found,
         **disk,
         "resident": "yes",
         "detail": "; ".join(map(str, filter(None, details))) or None,
@@ -252,6 +265,7 @@ def status(server: "Server") -> "Facts":
     return {
         **facts,
         "id": server.data_id() if facts["state"] != "empty" else None,
+        "user-data": None if server.own_pid() else driver.user_data(tables.has_any(server)),
         "unit": "transactions",
         "max-nodes": preflight.MAX_NODES,
         **aside.status(server.own()),

@@ -9,7 +9,7 @@ import os
 
 import driver
 from driver import Failure
-from maria import access, donor, gaps, gtid, layout
+from maria import access, commits, donor, gaps, gtid, layout, listening, tables
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -23,11 +23,6 @@ PERIOD, COMPARE_EVERY, ANSWER = 5, 30, 0.25
 LOCK_WAIT = 3
 #: With less room than this, a disk counts as full.
 SPARE_BYTES = 16 << 20
-SYSTEM_DATABASES = ("mysql", "sys", "performance_schema", "lost+found", layout.OWN)
-#: The engines without transactions, by the file extension of their tables.
-ENGINES = {".MYI": "MyISAM", ".MAI": "Aria", ".CSV": "CSV", ".ARZ": "ARCHIVE"}
-#: A MEMORY table has only its definition, which begins with these bytes and this fourth one.
-DEFINITION, MEMORY = b"\xfe\x01", b"\x06"
 #: The driver sets these at each start. status.py checks the settings that affect durability.
 EXPECTED = {"binlog_format": "ROW", "gtid_strict_mode": "ON"}
 #: If one of these settings differs between the nodes, clients notice a move.
@@ -35,26 +30,6 @@ ALIKE = (
     "lower_case_table_names sql_mode character_set_server collation_server time_zone tx_isolation"
     " max_allowed_packet max_connections innodb_strict_mode"
 ).split()
-
-
-def is_memory_table(definition: str) -> bool:
-    with open(definition, "rb") as file:
-        head = file.read(4)
-    return head.startswith(DEFINITION) and head.endswith(MEMORY)
-
-
-def unsafe_table(database: str) -> "str | None":
-    """Checks the files, because a query of information_schema would wait for schema changes."""
-    names = set(os.listdir(database))
-    for name in sorted(each for each in names if not each.startswith("#sql")):
-        table, ending = os.path.splitext(name)
-        engine = ENGINES.get(ending)
-        if ending == ".frm" and table + ".ibd" not in names:
-            engine = "MEMORY" if is_memory_table(f"{database}/{name}") else None
-        if engine:
-            table = f"{os.path.basename(database)}.{table.partition('#')[0]}"
-            return f"use ENGINE=InnoDB, or a crash can lose rows: {table} is {engine}"
-    return None
 
 
 def copy_warnings(server: "Server") -> "Iterator[str]":
@@ -133,35 +108,64 @@ class Upkeep:
     def __init__(self, sign: object) -> None:
         self.sign = sign
         self.found: list[str] = []
+        #: Why a planned move to this replica could lose data.
+        self.obstacles: list[str] = []
+        self.primary_has_unlogged = False
         self.differences: list[str] = []
         self.tables: dict[str, tuple[int, "str | None"]] = {}
 
     def table_warnings(self, server: "Server") -> list[str]:
         """Only the databases that have changed are listed again."""
         known, self.tables = self.tables, {}
-        for entry in os.scandir(server.data):
+        for path in tables.databases(server):
             try:
-                if entry.is_dir() and entry.name not in SYSTEM_DATABASES:
-                    changed_at, before = entry.stat().st_mtime_ns, known.get(entry.name, (0, None))
-                    is_known = before[0] == changed_at
-                    found = before if is_known else (changed_at, unsafe_table(entry.path))
-                    self.tables[entry.name] = found
+                changed_at, before = os.stat(path).st_mtime_ns, known.get(path, (0, None))
+                is_known = before[0] == changed_at
+                self.tables[path] = before if is_known else (changed_at, tables.unsafe(path))
             except (FileNotFoundError, PermissionError):  # dropped just now, or no database
                 continue
-        return sorted(warning for _, warning in self.tables.values() if warning)[:1]
+        return [
+            f"use ENGINE=InnoDB, or a crash can lose rows: {table} ({tables.ACCEPT} accepts that)"
+            for _, table in self.tables.values()
+            if table
+        ][:1]
+
+    def losses(self, server: "Server", follows: str) -> list[str]:
+        """The data that one copy may have, and the other not."""
+        try:
+            if follows:
+                grants = access.peer(server, follows, ANSWER).query("SHOW GRANTS")
+                self.primary_has_unlogged = access.UNLOGGED_SIGN in repr(grants)
+        except Failure:
+            pass
+        has_unlogged = self.primary_has_unlogged or server.has(layout.UNLOGGED)
+        return [
+            *filter(None, [commits.unlogged_problem(has_unlogged)]),
+            *self.table_warnings(server),
+        ]
 
     def run(self, server: "Server", is_primary: bool, follows: str) -> list[str]:
         if follows and server.is_due("compare", COMPARE_EVERY if not self.differences else 0):
             self.differences = differences(server, follows)
+        losses = self.losses(server, follows)
+        self.obstacles = [] if is_primary or server.is_from_older_release() else losses
+        bound = server.sql.value("@@bind_address")
         return [
+            *losses,
             *setting_warnings(server, is_primary),
             *session_warnings(server, is_primary),
-            *([*self.table_warnings(server), *copy_warnings(server)] if is_primary else []),
+            *(copy_warnings(server) if is_primary else []),
             *self.differences,
+            *filter(None, [listening.warning(server, bound), commits.warning(server)]),
         ]
 
 
 _upkeep = Upkeep(None)
+
+
+def is_ready() -> bool:
+    """Whether the last findings allow a planned move to this copy. A takeover is always allowed."""
+    return not _upkeep.obstacles
 
 
 def findings(server: "Server", is_primary: bool, follows: str) -> list[str]:

@@ -113,15 +113,6 @@ def test_following_acknowledges_no_commit_that_waits_on_a_demoted_primary(pair):
     assert is_refused(waiting)
 
 
-def test_a_killed_commit_is_acknowledged_as_the_manual_warns(pair):
-    alpha, beta = pair
-    beta.run("follow")
-    waiting = alpha.begin_write("cancelled")
-    search = "SELECT id FROM information_schema.processlist WHERE state LIKE '%semi-sync ACK%'"
-    alpha.sql(f"KILL QUERY {until(lambda: alpha.sql(search))[0][0]}")
-    assert waiting.exception(PATIENCE) is None
-
-
 def test_a_change_of_the_waiting_is_reported_and_undone(pair):
     alpha, beta = pair
     for change in "master_enabled = 0", "master_timeout = 1", "master_wait_point = AFTER_COMMIT":

@@ -182,6 +182,12 @@ def test_old_data_is_kept_unless_the_primary_has_it(
     assert "kept" not in beta.run("clear") and kept(beta) == [place]
 
 
+def test_old_data_with_unlogged_writes_is_kept(alpha, beta):
+    (beta.data / "failoverd.id").write_text(ID)
+    (beta.data / "failoverd.unlogged").touch()
+    assert beta.run("rebuild", PRIMARY="alpha", MAY_REWIND="yes")["kept"] == "yes" and kept(beta)
+
+
 def test_a_rebuild_survives_being_killed_at_each_step(alpha, beta):
     before, command = contents(beta.data), beta.command
     for step in [

@@ -7,8 +7,6 @@ import subprocess
 
 from . import paths
 
-SHIM = paths.BUILD / "drivers" / "postgresql-shim.so"
-
 
 def install_drivers(source, directory):
     """Copies the drivers to directory/drivers, compiles them and returns that path.
@@ -18,8 +16,8 @@ def install_drivers(source, directory):
     """
     directory.chmod(0o755)
     installed = shutil.copytree(source, directory / "drivers")
-    if SHIM.exists():  # only the driver for PostgreSQL needs it, and says so
-        shutil.copy(SHIM, installed)
+    for library in (paths.BUILD / "drivers").glob("*.so"):
+        shutil.copy(library, installed)
     compileall.compile_dir(installed, quiet=1)
     subprocess.run(["chmod", "-R", "a+rX", installed], check=True)
     return installed

@@ -4,11 +4,15 @@
 writing.py describes the arguments. With --ddl before them, the first writer changes the schema
 instead. In place of a timeline, the record has the last transaction that the server has got from
 another one: that stays the same while it is the primary, and is higher in its next term.
+
+Most impatient writers have a query timeout, as client libraries do: they kill a slow commit from a
+second connection, print "cancelled", and believe the server's answer.
 """
 
 import contextlib
 import socket
 import sys
+import threading
 
 import pymysql
 from pymysql.constants.ER import OPTION_PREVENTS_STATEMENT as READ_ONLY
@@ -18,6 +22,11 @@ PORT = 3306
 #: They find a server that has rebooted, and give up on none that is only silent.
 KEEPALIVES = {socket.TCP_KEEPIDLE: 1, socket.TCP_KEEPINTVL: 1, socket.TCP_KEEPCNT: 127}
 DDL_PERIOD = 1
+#: Writers with less patience than this count as impatient. Both are in seconds.
+PATIENT, QUERY_TIMEOUT = 60, 0.5
+#: What the writers kill at their query timeout, in turns.
+KILLS = ("QUERY", "QUERY", "QUERY", "CONNECTION", None)
+LOGIN = {"user": "ledger", "password": "ledger", "database": "ledger", "autocommit": True}
 #: In turns. Each is valid whichever of the others have taken effect.
 CHANGES = (
     "CREATE TABLE IF NOT EXISTS draft (id serial, value double)",
@@ -62,12 +71,32 @@ class RowWriter(Writer):
             connection.commit()
         self.record(sent, server, sequence(position))
 
+    def cancel(self, what, session):
+        with (
+            contextlib.suppress(pymysql.MySQLError, OSError),
+            pymysql.connect(host=self.address, connect_timeout=1, read_timeout=1, **LOGIN) as other,
+        ):
+            ask(other, f"KILL {what} {session}")
+            print("cancelled", flush=True)
+
+    @contextlib.contextmanager
+    def query_timeout(self, connection):
+        what = KILLS[self.index % len(KILLS)]
+        timer = threading.Timer(QUERY_TIMEOUT, self.cancel, (what, connection.thread_id()))
+        if what and self.patience < PATIENT:
+            timer.start()
+        try:
+            yield
+        finally:
+            timer.cancel()
+
     def write(self, connection):
         (server,) = ask(connection, "SELECT @@hostname")
         while True:
             self.number += 1
             try:
-                self.commit(connection, server)
+                with self.query_timeout(connection):
+                    self.commit(connection, server)
             except pymysql.OperationalError as error:
                 if error.args[0] != READ_ONLY:
                     raise
@@ -83,12 +112,7 @@ class RowWriter(Writer):
             for option, value in {socket.TCP_NODELAY: 1, **KEEPALIVES}.items():
                 line.setsockopt(socket.IPPROTO_TCP, option, value)
             with pymysql.connect(
-                user="ledger",
-                password="ledger",
-                database="ledger",
-                autocommit=True,
-                read_timeout=self.patience,
-                defer_connect=True,
+                read_timeout=self.patience, defer_connect=True, **LOGIN
             ) as connection:
                 connection.connect(line)
                 self.write(connection)
