@@ -57,7 +57,8 @@ def describe(settings: "Settings", link: "Connection", info: "Info") -> "Descrip
     facts = {
         f"version:{product}": info[f"{product}_version"],
         "persistence": "yes" if settings.persists else "no",
-        "appendonly": "yes" if settings.appends else "no",
+        # A replica of release 0.10.0 adds no log, and would not be ready if this said "yes".
+        "appendonly": "added" if settings.adds_log else "yes" if settings.appends else "no",
         **{f"setting:{name}": value for name, value in zip(values[::2], values[1::2])},
         **{f"module:{rest.split(',')[0]}": "" for rest in modules.split("module:name=")[1:]},
         **dict(describe_users(link)),

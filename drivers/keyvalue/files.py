@@ -40,6 +40,11 @@ def library(data_id: str) -> str:
     )
 
 
+def stamp(*paths: str) -> str:
+    facts = map(os.stat, filter(os.path.exists, paths))
+    return " ".join(f"{each.st_size}@{each.st_mtime_ns}" for each in facts)
+
+
 def expand(packed: bytes, wanted: int) -> bytes:
     """Decompresses at least the first `wanted` bytes of an LZF-compressed string."""
     plain, at = bytearray(), 0
@@ -65,6 +70,8 @@ class Head:
     def __init__(self, path: str) -> None:
         self.id: "str | None" = None
         self.position, self.is_empty = 0, False
+        #: True unless the snapshot is known to have no more than the driver's library.
+        self.has_user_data = True
         with open(path, "rb") as self.file:
             try:
                 self._read()
@@ -74,18 +81,19 @@ class Head:
     def _read(self) -> None:
         if not self.file.read(9).startswith((b"REDIS", b"VALKEY")):
             return
-        has_functions = False
+        functions = 0
         while (code := self.file.read(1)[0]) in (AUXILIARY, MODULE, FUNCTION):
             if code == MODULE:
                 self._skip_module()
             elif code == FUNCTION:
-                has_functions = True
+                functions += 1
                 if (text := self._string()).startswith(SHEBANG):
                     self.id = text[len(SHEBANG) :][:8]
             else:
                 name, value = self._string(), self._string()
                 self.position = int(value) if name == "repl-offset" else self.position
-        self.is_empty = code == END and not has_functions
+        self.is_empty = code == END and not functions
+        self.has_user_data = code != END or functions > bool(self.id)
 
     def _length(self) -> int:
         """Reads a length field. A negative result denotes a special encoding."""
@@ -133,12 +141,18 @@ class Files:
         self.outdated_manifest = f"{self.log_directory}/failoverd-outdated"
         #: The file that records the replication position: see position.py.
         self.position_note = f"{self.log_directory}/failoverd-position"
+        #: The file that records exactly how much of which stream the log has: see position.py.
+        self.extent_note = f"{self.log_directory}/failoverd-extent"
 
     def log(self) -> list[str]:
         """Returns the append-only files that a start would load, the base file first."""
         if self._has_twins() or (self.is_outdated() and self._has_newer_snapshot()):
             return []
         return self._log()
+
+    def lacks_added_log(self) -> bool:
+        """Returns whether the snapshot is still all that the driver has kept of the data."""
+        return self.settings.adds_log and not self._log()
 
     def is_outdated(self) -> bool:
         """Returns whether the server has accepted writes without keeping its files up to date.
@@ -171,7 +185,27 @@ class Files:
             driver.write(self.outdated_manifest, manifest)
 
     def _has_twins(self) -> bool:
-        return driver.read(TWINS) == self._stamp()
+        if self.settings.adds_log:
+            # Whoever restores a snapshot, or runs the server by hand, knows nothing of this log.
+            return self._is_log_saved()
+        return driver.read(TWINS) == stamp(self.snapshot, *self._log())
+
+    def _is_log_saved(self) -> bool:
+        """Returns whether the log has not changed since a snapshot with all its data was saved."""
+        noted = driver.read(TWINS, "").partition(" ")[2]
+        return bool(noted) and os.path.exists(self.snapshot) and noted == stamp(*self._listed())
+
+    def remove_retired_log(self) -> None:
+        """Removes a log that was turned off after a clean stop. No server may be running."""
+        if not self.settings.appends and self._is_log_saved():
+            for path in (
+                self.manifest,
+                *self._listed(),
+                self.position_note,
+                self.extent_note,
+                TWINS,
+            ):
+                driver.remove(os.path.abspath(path))
 
     def snapshot_version(self) -> "tuple[int, int] | bool":
         """Returns a value that changes with each save, even within one clock tick."""
@@ -184,8 +218,13 @@ class Files:
         )
 
     def _log(self) -> list[str]:
-        if not self.settings.appends:
-            return []
+        if not self.settings.adds_log:
+            return self._listed() if self.settings.appends else []
+        # A log that the driver has not added may be older than the snapshot.
+        is_own = os.path.exists(self.manifest) and os.path.exists(self.position_note)
+        return self._listed() if is_own else []
+
+    def _listed(self) -> list[str]:
         manifest = driver.read(self.manifest)
         if manifest is None:
             return [self.log_name] if os.path.exists(self.log_name) else []
@@ -206,7 +245,7 @@ class Files:
         log may be the current one.
         """
         if former:
-            is_named = self.settings.appends and former == self.manifest
+            is_named = former == self.manifest and (self.settings.appends or self._is_log_saved())
             return former if os.path.exists(former) and not is_named else None
         if self._log():
             return None
@@ -224,17 +263,14 @@ class Files:
         head = Head(first)
         if head.is_empty and not any(map(os.path.getsize, rest)):
             return None
+        head.has_user_data |= any(map(os.path.getsize, rest))
         if first != self.snapshot:
             head.position = 0
         return head
 
-    def _stamp(self) -> str:
-        facts = map(os.stat, filter(os.path.exists, [self.snapshot, *self._log()]))
-        return " ".join(f"{each.st_size}@{each.st_mtime_ns}" for each in facts)
-
     def note_twins(self) -> None:
         if self._log():
-            driver.write(TWINS, self._stamp())
+            driver.write(TWINS, stamp(self.snapshot, *self._log()))
 
     def note_dirty(self) -> None:
         if self.settings.appends or not self.settings.persists:
@@ -242,8 +278,9 @@ class Files:
         else:
             driver.remove(DIRTY)
 
-    def set_aside(self) -> None:
-        """Moves all data files aside. The files that a start would load are moved last."""
+    def set_aside(self, is_contained: bool) -> None:
+        """Moves all data files aside. The files that a start would load are moved last.
+        `is_contained` means that the primary is known to have all their writes."""
         driver.remove(TWINS)
         names = [self.snapshot, self.log_name, self.log_directory]
         names = [name for name in names[:: 1 if self.log() else -1] if os.path.lexists(name)]
@@ -253,7 +290,9 @@ class Files:
             head = self.head()
             place = aside.name_for(OWN, head.id if head else None)
             os.makedirs(OWN, 0o700, exist_ok=True)
-            if aside.is_unexpected(head.id if head else None):
+            if is_contained:
+                place = aside.name(OWN, is_foreign=False) + aside.TAKEOVER
+            elif aside.is_unexpected(head.id if head else None):
                 aside.report(OWN)
             os.makedirs(place)
             for name in names:

@@ -12,12 +12,12 @@ import time
 
 import driver
 
-from .files import OWN
+from .files import OWN, stamp
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from .files import Files, Head
-    from .resp import Info
+    from .resp import Connection, Info
 
     #: A replication id, and an offset in its stream.
     History = tuple[str, int]
@@ -64,6 +64,30 @@ def note(files: "Files", position: int) -> None:
             driver.write(path, str(position - 1))
     except OSError:
         pass
+
+
+def note_extent(files: "Files", link: "Connection") -> None:
+    """Records which part of the stream the append-only file has, unless it is being written to."""
+    try:
+        before, info = stamp(*files.log()), link.info()
+        is_in_stream = info["role"] == "master" or info["master_link_status"] == "up"
+        is_written = info.get("aof_buffer_length") == info["aof_rewrite_in_progress"] == "0"
+        if before and is_in_stream and is_written and stamp(*files.log()) == before:
+            words = info["master_replid"], info["master_repl_offset"], before
+            driver.write(files.extent_note, " ".join(words))
+    except OSError:
+        pass
+
+
+def extent(files: "Files") -> "History | None":
+    """Returns the history that the append-only file has, if it has not changed since note_extent.
+
+    After a crash of all servers, that proves whether one copy has writes that another lacks. The
+    name differs from the replication id, because no replica could continue this history.
+    """
+    words = driver.read(files.extent_note, "").split(" ", 2)
+    is_exact = files.log() and words[2:] == [stamp(*files.log())] and not files.is_outdated()
+    return ("log-" + words[0], int(words[1])) if is_exact else None
 
 
 def ancestor(info: "Info") -> "History | None":

@@ -4,6 +4,8 @@
 import _socket  # `socket` costs as much as all the rest of a status
 import io
 
+import driver
+import reach
 from driver import Failure
 
 TYPE_CHECKING = False
@@ -86,12 +88,22 @@ class Connection:
             address = (str(found[0]).encode(), *found[1:])
         self.socket = (TlsSocket if tls else _socket.socket)(family)
         self.socket.settimeout(timeout)
+        if not isinstance(place, str):
+            self._choose_source(place[0])
         self.socket.connect(address)
         if tls:
             assert isinstance(self.socket, TlsSocket)
             self.socket.shake_hands(tls)
         self.input = io.BufferedReader(Input(self.socket))
         self.left = self.unanswered = 0
+
+    def _choose_source(self, address: str) -> None:
+        """A server may admit only the nodes' addresses, and the kernel may choose another one."""
+        if any(address in addresses for addresses in driver.nodes().values()):
+            try:
+                self.socket.bind((reach.source_for(address).encode(), 0))
+            except OSError:  # this host lacks the address at the moment
+                pass
 
     def close(self) -> None:
         self.socket.close()
@@ -130,7 +142,8 @@ class Connection:
         return self.batch(command)[0]
 
     def info(self) -> "Info":
-        lines = self.call("INFO", "server", "persistence", "replication").splitlines()
+        sections = "server", "memory", "persistence", "replication", "keyspace"
+        lines = self.call("INFO", *sections).splitlines()
         return dict(line.split(":", 1) for line in lines if ":" in line)
 
     def _take(self, data: bytes) -> str:

@@ -12,7 +12,7 @@ import time
 import driver
 from driver import Failure
 
-from . import overload, position, tls
+from . import listening, overload, position, tls
 from .files import DIRTY, OWN, RESTARTING
 from .resp import Connection
 
@@ -144,7 +144,7 @@ class Server:
         driver.write(ACL_FILE, "\n".join([driver.read(theirs, ""), *map(" ".join, users), ""]))
         return [("aclfile", os.path.abspath(ACL_FILE))]
 
-    def _overrides(self, is_private: bool) -> "Iterator[Command]":
+    def _overrides(self, is_private: bool, bind: list[str]) -> "Iterator[Command]":
         settings = self.settings
         yield from (
             ("dir", settings.directory),
@@ -159,8 +159,8 @@ class Server:
             ("repl-backlog-ttl", 0),  # without a backlog the offset does not advance
             ("replica-announce-ip", driver.nodes()[driver.variable("NODE")][0]),
         )
-        if not self.files.log():
-            yield "appendonly", "no"  # or the server would ignore the snapshot, and start empty
+        # With `yes` and no log, the server would ignore the snapshot, and start empty.
+        yield "appendonly", "yes" if self.files.log() else "no"
         if not settings.persists:
             yield "rdb-del-sync-files", "yes"  # or a restart would load the first copy again
         yield from tls.server_settings(settings)
@@ -171,8 +171,8 @@ class Server:
         yield settings.port_name, settings.port
         if settings.tls == tls.DERIVED:
             yield "tls-port", settings.replication_port()
-        if unbound := settings.unbound():
-            yield "bind", *settings.bind, *("-" + address for address in unbound)
+        yield "bind", *bind
+        if settings.unbound():
             yield "protected-mode", "yes"
 
     def launch(self, is_private: bool = False) -> Connection:
@@ -182,6 +182,9 @@ class Server:
 
         self.settings.check()
         os.makedirs(OWN, 0o700, exist_ok=True)
+        plan = listening.Plan(self.settings, self.record())
+        variables = {**os.environ, **plan.variables()}
+        self.files.remove_retired_log()
         self.files.note_outdated()
         driver.remove(self.files.pending_log)  # a crash may have left it
         overload.remember({})
@@ -194,10 +197,12 @@ class Server:
             "socket": not is_private and self.settings.get("unixsocket") or SOCKET,
             "private": "yes" * is_private,
             "manifest": self.files.manifest,
+            "confined": "yes" * plan.is_confined,
+            "bind": " ".join(plan.bind),
         }
         lines = [
             ("include", self.settings.path),
-            *self._overrides(is_private),
+            *self._overrides(is_private, plan.bind),
             ("unixsocket", record["socket"]),
             *self._users(record["password"]),
         ]
@@ -211,6 +216,7 @@ class Server:
                 fcntl.flock(lock, fcntl.LOCK_EX)
                 self.child = child = subprocess.Popen(
                     [self.settings.program, "-"],
+                    env=variables,
                     stdin=text,
                     stdout=output,
                     stderr=output,

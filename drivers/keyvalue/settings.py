@@ -90,9 +90,14 @@ class Settings:
                 f"{self.name}, or param.port"
             )
         self.port = int(port)
-        self.appends = self.is_on("appendonly")
-        self.persists = self.appends or self.get("save", "by default") != ""
-        self.bind = self.last.get("bind", ["*", "-::*"])
+        self.persists = self.is_on("appendonly") or self.get("save", "by default") != ""
+        #: Whether the driver turns the append-only file on, as snapshots can be an hour old. The
+        #: packaged files all say `appendonly no`, so that line is no choice; `save ""` is one.
+        self.adds_log = (
+            self.persists and not self.is_on("appendonly") and driver.param("appendonly") != "no"
+        )
+        self.appends = self.adds_log or self.is_on("appendonly")
+        self.bind = driver.param("listen", "").split() or self.last.get("bind", ["*", "-::*"])
 
     if TYPE_CHECKING:
 

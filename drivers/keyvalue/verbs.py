@@ -6,9 +6,10 @@ import time
 
 import aside
 import driver
+import reach
 from driver import Failure
 
-from . import drift, overload, peers, position, tls
+from . import appending, drift, listening, overload, peers, position, tls
 from .files import DIRTY, LIBRARY, OWN, RESTARTING, TRANSIENT, TWINS, Files, library
 from .resp import Busy, Connection, Full, Overload, Refusal
 from .server import NOBODY, PEER, Server, peer_password, peer_user, wait
@@ -54,6 +55,12 @@ def history(info: "Info") -> "History":
 
 def is_loaded(info: "Info") -> bool:
     return info["loading"] == "0"
+
+
+def has_user_data(info: "Info") -> bool:
+    """Returns whether the server has a key, or a library besides the one with the data's id."""
+    has_keys = any(name.startswith("db") and name[2:].isdecimal() for name in info)
+    return has_keys or int(info["number_of_libraries"]) > 1
 
 
 def has_no_rewrite(info: "Info") -> bool:
@@ -206,6 +213,7 @@ class Copy:
             "state": "stopped" if head else "empty",
             "id": head and head.id,
             "position": head and position.base_at_start(self.files, head) + head.position,
+            "user-data": driver.user_data(bool(head and head.has_user_data)),
             "detail": None if self.settings.persists else NO_PERSISTENCE,
         }
 
@@ -230,6 +238,7 @@ class Copy:
                 }
             # A server that the driver did not start counts as a copy only if its data has an id.
             is_primary = head and head.id and self.stranger_writes()
+            facts["user-data"] = None  # another server may have more than the files
             return {**facts, "state": "primary" if is_primary else "broken", "detail": failure}
         return facts
 
@@ -254,13 +263,19 @@ class Copy:
             "position": base + history(info)[1],
             "durable": self.durable(info, base),
             "detail": self.trouble(info),
+            "user-data": driver.user_data(has_user_data(info)),
             "resident": "yes",
         }
         confirmed = peers.replicas(link, info) if is_primary else {}
         if facts["id"] and driver.variable("SECRET"):
             renew_secret(link)
             try:
+                reach.note_peers(listening.PEERS)
                 self.note_outdated(link)
+                if driver.current_verb() == "status" and (is_primary or self.follows(info, user)):
+                    appending.add_to_running(self.files, link, info)
+                    if is_log_current(info):
+                        position.note_extent(self.files, link)
             except OSError as error:
                 facts["detail"] = f"cannot write to {self.files.log_directory}: {error.strerror}"
             try:
@@ -272,7 +287,7 @@ class Copy:
         if facts["detail"]:
             facts["ready"] = "no"
         else:
-            facts["detail"] = self.warning()
+            facts["detail"] = self.warning(info)
         if is_primary:
             return {
                 "state": "primary",
@@ -323,7 +338,7 @@ class Copy:
     def durable(self, info: "Info", base: int) -> "int | None":
         if not self.settings.persists:
             return None
-        if not self.settings.appends:
+        if not self.settings.appends or self.files.lacks_added_log():
             return base + head.position if (head := self.files.head()) else None
         reached = base + history(info)[1]
         # Only `status` writes the position: other verbs are part of a takeover, which must not wait
@@ -346,7 +361,7 @@ class Copy:
             return failure
         return None
 
-    def warning(self) -> "str | None":
+    def warning(self, info: "Info") -> "str | None":
         """Returns a warning about a risk that does not keep the copy from being ready, or None."""
         if os.path.exists(RESTARTING):
             return "its restart has failed, so the old server still runs: see the log"
@@ -354,7 +369,11 @@ class Copy:
             return "the server's copy of the aclfile differs; its next start replaces that copy"
         if self.settings.tls == tls.NONE:
             return driver.TLS_IS_OFF
-        return None if self.settings.persists else NO_PERSISTENCE
+        if self.files.lacks_added_log() and (shortage := appending.shortage(info)):
+            return shortage
+        if not self.settings.persists:
+            return NO_PERSISTENCE
+        return listening.warning(self.settings, self.server.record())
 
     def follows(self, info: "Info", ticket: str) -> "str | None":
         """Returns the node that this replica follows, or None. A ticket is valid only for one
@@ -441,8 +460,10 @@ class Copy:
 
     def settle(self, link: Connection) -> None:
         """Switches to the configured persistence. Call this before the data first changes."""
+        if self.files.lacks_added_log() and appending.shortage(link.info()):
+            return  # the role must come up, as it did with snapshots only
         if self.settings.appends:
-            link.call("CONFIG", "SET", "appendonly", "yes")
+            appending.turn_on(self.files, link)
             self.server.wait_info(link, lambda _: self.is_logging(link))
         if os.path.exists(TRANSIENT):
             if not self.settings.persists:
@@ -506,7 +527,8 @@ class Copy:
         if self.server.runs():
             self.note_transient()
         self.halt(saves=True)
-        driver.remove(TWINS)  # the id must get into both the snapshot and the log
+        if not self.settings.adds_log:
+            driver.remove(TWINS)  # the id must get into both the snapshot and the log
         link = self.launch_private()
         try:
             self.note_transient()
@@ -572,9 +594,10 @@ class Copy:
         primary = peers.Primary(self.settings, driver.variable("PRIMARY"))
         primary.check_version(self.own_version())
         with driver.Heartbeat(f"copying from {primary.node}"):
+            extent = position.extent(self.files)
             self.halt(saves=True)
             self.check()
-            self.files.set_aside()
+            self.files.set_aside(is_contained=extent is not None and primary.contains(extent))
             link = self.launch_private()
             try:
                 self.note_transient()
@@ -610,7 +633,8 @@ class Copy:
             raise Failure(f"the server does not have the data {data_id}: it is not promoted")
         self.settle(link)
         period = self.settings.get("repl-ping-replica-period", "10")
-        ticket = peers.new_ticket(data_id, position.base(), history(info), position.ancestor(info))
+        histories = history(info), position.ancestor(info), position.extent(self.files)
+        ticket = peers.new_ticket(data_id, position.base(), *histories)
         # The status that follows every verb completes the promotion, in offer().
         link.batch(
             ("CONFIG", "SET", "repl-ping-replica-period", period, "masteruser", PROMOTED + ticket),

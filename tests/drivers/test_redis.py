@@ -18,7 +18,12 @@ PROGRAMS = {
     "redis": shutil.which("redis-server"),
     "valkey": shutil.which("valkey-server", path=BUILD / "valkey/bin"),
 }
-PERSISTENCE = {"snapshots": "", "log": "appendonly yes\nappendfsync always", "none": 'save ""'}
+PERSISTENCE = {
+    "default": "",
+    "snapshots": "# param.appendonly = no",
+    "log": "appendonly yes\nappendfsync always",
+    "none": 'save ""',
+}
 #: Each key takes a second to save, as a large data set does.
 SLOW_SAVES = ("config", "set", "rdb-key-save-delay", "1000000")
 ENDLESS_SAVES = ("config", "set", "rdb-key-save-delay", str(10**9))
@@ -35,6 +40,8 @@ class Server(Node):
         super().__init__(
             product, top, network, name, PARAM_config=self.config, PARAM_program=PROGRAMS[product]
         )
+        if PERSISTENCE["snapshots"] in settings:
+            self.variables["PARAM_appendonly"] = "no"
         self.local = self.address.replace(f"{network}.", f"{network}.1")
         self.config.write_text(
             f"bind {self.local}\nprotected-mode yes\nport {PORT}\n"
@@ -231,7 +238,7 @@ def test_the_first_copy_keeps_what_is_there(make, product, persistence):
 
 
 def test_a_log_that_was_just_turned_on_does_not_hide_the_snapshot(make):
-    alpha = make("alpha")
+    alpha = make("alpha", PERSISTENCE["snapshots"])
     alpha.seed()
     alpha.put("old")
     alpha.run("stop")
@@ -404,7 +411,7 @@ def test_a_crash_in_the_rewrite_after_a_clean_stop_costs_nothing(make):
     ],
 )
 def test_a_log_that_the_settings_no_longer_name_is_not_ignored(make, change):
-    alpha = make("alpha", PERSISTENCE["log"])
+    alpha = make("alpha", PERSISTENCE["log"] + "\n" + PERSISTENCE["snapshots"])
     alpha.seed()
     alpha.put("first")
     former = alpha.config.read_text()
@@ -524,7 +531,7 @@ def test_an_old_primary_keeps_its_last_writes_aside(make, persistence):
 
 
 @pytest.mark.parametrize("product", PROGRAMS)
-@pytest.mark.parametrize("persistence", ["snapshots", "log"])
+@pytest.mark.parametrize("persistence", ["default", "snapshots", "log"])
 @pytest.mark.parametrize("end", ["stop", "crash"])
 def test_both_come_back_with_persistence(make, product, persistence, end):
     alpha, beta = pair(make, PERSISTENCE[persistence], product)
@@ -544,14 +551,14 @@ def test_both_come_back_with_persistence(make, product, persistence, end):
     first.put("third")
     assert int(first.status()["position"]) > position
     if second.run("follow", PRIMARY=first.name)["state"] == "diverged":
-        assert (persistence, end) == ("log", "crash")
+        assert persistence != "snapshots" and end == "crash"
         second.join(first)
     second.catch_up(first)
     assert second.keys() == {"first", "second", "third"}
 
 
 def test_a_backup_has_less_than_was_durable(make):
-    alpha, beta = pair(make)
+    alpha, beta = pair(make, PERSISTENCE["snapshots"])
     backup = (beta.data / "dump.rdb").read_bytes()
     alpha.put("second")
     beta.catch_up(alpha)

@@ -97,6 +97,7 @@ def test_a_replica_is_not_ready_while_it_differs_from_its_primary(make, product)
 
 def test_a_replica_is_not_ready_if_only_its_primary_has_an_append_only_file(make):
     alpha, beta = make("alpha", "save 3600 1\nappendonly yes"), make("beta", "save 3600 1")
+    beta.variables["PARAM_appendonly"] = "no"
     alpha.seed()
     beta.join(alpha)
     until(lambda: "appendonly is off" in compare(beta, alpha).get("detail", ""), "the difference")
@@ -299,6 +300,6 @@ def test_a_restart_whose_save_outlasts_its_time_loses_nothing(make, product):
 def test_a_restart_does_not_end_a_server_that_could_not_start_again(make):
     alpha = make("alpha", "appendonly yes")
     alpha.seed()
-    alpha.config.write_text(alpha.config.read_text() + "appendonly no\n")
+    alpha.config.write_text(alpha.config.read_text() + "appenddirname other\n")
     alpha.refuses("demote", "would ignore", REASON="restart")
     assert alpha.run("promote")["state"] == "primary"
