@@ -45,7 +45,7 @@ class PostgresCluster(Cluster):
 
     witness, version = "w1", None
     #: The tests ask each copy at the address of its node.
-    listen = "*"
+    listen_addresses = "*"
     resources = (RESOURCE, "db-ip")
 
     @staticmethod
@@ -144,7 +144,7 @@ class PostgresCluster(Cluster):
                 "--wal-segsize=1",
             ],
         )
-        settings = f"{SETTINGS}listen_addresses = '{self.listen}'"
+        settings = f"{SETTINGS}listen_addresses = '{self.listen_addresses}'"
         for file, text in (("postgresql.conf", settings), ("pg_hba.conf", TRUST)):
             with open(self.config(name) / file, "a") as lines:
                 print(text, file=lines)

@@ -18,7 +18,7 @@ WITHOUT_SHIM = "72327c01"
 
 
 class PrivateCluster(PostgresCluster):
-    listen = "localhost"
+    listen_addresses = "localhost"
 
 
 @pytest.mark.ci
