@@ -79,6 +79,19 @@ def test_a_hung_owner_is_reset_in_time_by_the_timer_of_the_chipset(scripted):
         assert seconds_to_reset(vm) < WAN
 
 
+def test_by_default_the_device_is_armed_for_a_role_with_a_stop_command(scripted):
+    """The role's release is 8 s. Guard and worker stand still, so neither can reboot the host."""
+    app = r"type = script\nstart = /bin/touch /run/up\nstop = /bin/true\nstop_timeout = 5s"
+    steps = (
+        "sed -i 's/witness w2/node w2/' /members.ini",
+        f"configure 'timing = wan' '{app}'",
+        "sed -i 's/nodes = alpha/&, w2/' /failoverd.ini",
+        "start; await_owner; say hangs; kill -STOP -1",
+    )
+    with scripted(Q35, script(TCO, *steps)) as vm:
+        assert seconds_to_reset(vm) < 10 + 8 - 1
+
+
 def test_a_hung_owner_is_reset_in_time_by_a_management_controller(scripted):
     steps = (
         r"configure 'timing = wan\nwatchdog = required\nwatchdog_timeout = 5s'",

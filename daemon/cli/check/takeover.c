@@ -45,9 +45,8 @@ void check_overlap(struct check *check, const struct config_resource *resource)
 
 	if (code == CODE_OK || has_watchdog(config, stop))
 		check_ok(check, row.text,
-		         "only its stop command ends it; if that has not succeeded %s after a lost "
+		         "only its stop command ends it; if that fails or is late after a lost "
 		         "lease, this host is reset by %s",
-		         span_string(stop).text,
 		         has_watchdog(config, stop) ? "its watchdog" : "a reboot");
 	else if (code == CODE_SYSTEM)
 		check_unknown(check, row.text, "%s", why.text);
