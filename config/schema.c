@@ -352,7 +352,7 @@ static const struct row rows[] = {
      RESOURCE, .otherwise = "none",
      .help = "the command that makes the resource reread its configuration"},
     {"status", IN_RESOURCE, VALUE_COMMAND, false, offsetof(struct config, resources[0].status),
-     RESOURCE, .otherwise = "not monitored",
+     RESOURCE, .otherwise = "what `start` has left is watched",
      .help = "the command that exits 0 while the resource is up"},
     {"standby", IN_RESOURCE, VALUE_COMMAND, false, offsetof(struct config, resources[0].standby),
      RESOURCE, .otherwise = "always ready",

@@ -176,10 +176,12 @@ bool keyvalue_read(const struct keyvalue_format *format, char **text, void *obje
 	for (size_t i = 0; i < format->count; i++) {
 		const struct keyvalue_field *field = &format->fields[i];
 		const size_t length = strlen(field->key);
-		if (i >= format->required && line != NULL && strcmp(line, LAST_LINE) == 0)
+		const bool is_there =
+		    line != NULL && strncmp(line, field->key, length) == 0 && line[length] == ' ';
+		/* Another version may have no further fields, or other ones. */
+		if (i >= format->required && !is_there)
 			break;
-		if (line == NULL || strncmp(line, field->key, length) != 0 || line[length] != ' ' ||
-		    !read_field(field, line + length + 1, object))
+		if (!is_there || !read_field(field, line + length + 1, object))
 			return false;
 		line = cut_line(text);
 	}

@@ -334,9 +334,38 @@ START_TEST(two_roles_exchange_resources_only_on_one_node)
 }
 END_TEST
 
+static void assert_state_objects(const struct durable *state, const char *why)
+{
+	const struct edit_verdict verdict = edit_judge_by_state(state, &before, &after);
+
+	ck_assert_str_eq(verdict.why.text, why);
+	ck_assert_int_eq(verdict.objection, why[0] != '\0' ? EDIT_UNSAFE : EDIT_ACCEPTED);
+}
+
+START_TEST(without_an_applied_copy_the_stored_state_judges)
+{
+	static struct durable state = {.role_count = 1};
+	const uint64_t gamma = name_id("gamma");
+
+	load(&before, GAMMA DB DATA);
+	load(&after, DB DATA);
+	state.roles[0].role = name_id("db");
+	assert_state_objects(&state, "");
+	state.voters = (struct voters){.count = 1, .ids = {gamma}};
+	assert_state_objects(&state, "the file no longer lists gamma, which is one of the voters "
+	                             "that this member has stored");
+	state.roles[0].record.in_sync.members[0] = gamma;
+	assert_state_objects(&state, "no node that the file lists for role db has its newest data");
+	state.roles[0].vote.holder = gamma;
+	assert_state_objects(&state, "the file no longer lists gamma, which may still run a role "
+	                             "and has not been fenced");
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
+	    without_an_applied_copy_the_stored_state_judges,
 	    a_node_stays_in_the_file_until_it_is_fenced,
 	    a_reservation_key_stays_while_the_role_has_an_owner,
 	    a_silent_voter_is_replaced_only_by_force_if_the_witness_gives_it_a_majority,

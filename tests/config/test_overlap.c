@@ -5,6 +5,7 @@
 #include "config/overlap.h"
 
 #include <check.h>
+#include <string.h>
 
 #include "tests/suite.h"
 
@@ -28,7 +29,8 @@ static const struct example {
 static struct config *with_resource(const struct example *example)
 {
 	static struct config config;
-	config = (struct config){.resource_count = 1, .roles[0].resource_count = 1};
+	memset(&config, 0, sizeof config);
+	config.resource_count = config.roles[0].resource_count = 1;
 	config.setup.role_count = 1;
 	config.setup.roles[0] = (struct setup_role){.name = "web", .node_count = 2};
 	config.setup.timing.release = span_ms(500);
