@@ -332,6 +332,7 @@ void database_status(const struct world *world, uint8_t h, struct copy_status *s
 	status->can_reload = true;
 	status->rewinds_at_start = db->has_crashed;
 	status->data = db->id;
+	status->user_data = db->log.position == 0 ? USER_DATA_NONE : USER_DATA_POSSIBLE;
 	status->position = db->log.position;
 	status->durable = db->synced;
 	if (db->state == COPY_REPLICA && db->replay_stops_at != 0)

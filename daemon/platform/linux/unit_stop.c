@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Runs the ExecStop= commands that systemd has skipped, or that are due after a boot. systemd has no request for that, so they
- * become the ExecStart= of a transient unit with the same identity and environment.
+ * Runs the ExecStop= commands that systemd has skipped, or that are due after a boot. systemd has
+ * no request for that, so they become the ExecStart= of a transient unit with the same identity and
+ * environment.
  */
 #include <errno.h>
 #include <limits.h>
