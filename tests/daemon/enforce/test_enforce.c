@@ -146,6 +146,7 @@ START_TEST(a_script_is_not_released_by_the_guard_and_is_a_reason_for_a_reboot)
 	struct lab lab = lab_open();
 	struct ledger_entry script = {.kind = LEDGER_SCRIPT, .role = ROLE, .resource = "unit"};
 	struct last_resort resort = {.path = "/nowhere"};
+	atomic_store(&lab.bench.memory->escalates, ESCALATES_ALWAYS);
 	ck_assert(!instant_before(last_resort_update(&resort, lab.bench.memory, at(LEASE_MS)),
 	                          INSTANT_NEVER));
 	ck_assert(ledger_add(lab.bench.memory, &script));
@@ -161,6 +162,30 @@ START_TEST(a_script_is_not_released_by_the_guard_and_is_a_reason_for_a_reboot)
 	ledger_drop(lab.bench.memory, LEDGER_SCRIPT, "unit");
 	ck_assert(!instant_before(last_resort_update(&resort, lab.bench.memory, at(LEASE_MS)),
 	                          INSTANT_NEVER));
+	lab_close(&lab);
+}
+END_TEST
+
+START_TEST(by_default_only_a_stop_that_must_not_be_late_is_a_reason_for_a_reboot)
+{
+	struct lab lab = lab_open();
+	struct ledger_entry script = {.kind = LEDGER_SCRIPT, .role = ROLE, .resource = "unit"};
+	struct last_resort resort = {.path = "/nowhere"};
+	const unsigned before = reboots;
+	atomic_store(&lab.bench.memory->escalates, ESCALATES_STOPS);
+	ck_assert(ledger_add(lab.bench.memory, &script));
+	ck_assert_int_eq(last_resort_update(&resort, lab.bench.memory, at(LEASE_MS)).ns,
+	                 INSTANT_NEVER.ns);
+	last_resort_leave(&resort, lab.bench.memory);
+	ck_assert_uint_eq(reboots, before);
+	script.needs_reset = 1;
+	ck_assert(ledger_add(lab.bench.memory, &script));
+	const struct instant due = last_resort_update(&resort, lab.bench.memory, at(LEASE_MS));
+	ck_assert(instant_before(due, at(LEASE_MS + RELEASE_MS)));
+	last_resort_leave(&resort, lab.bench.memory);
+	ck_assert_uint_eq(reboots, before + 1);
+	last_resort_update(&resort, lab.bench.memory, due);
+	ck_assert_uint_eq(reboots, before + 2);
 	lab_close(&lab);
 }
 END_TEST
@@ -233,6 +258,7 @@ int main(void)
 	    what_the_worker_dropped_is_left_alone,
 	    everything_means_every_role_whatever_its_lease,
 	    a_script_is_not_released_by_the_guard_and_is_a_reason_for_a_reboot,
+	    by_default_only_a_stop_that_must_not_be_late_is_a_reason_for_a_reboot,
 	    an_address_that_is_gone_already_counts_as_released,
 	    an_address_that_cannot_be_removed_is_tried_again,
 	};
