@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "config/load.h"
+#include "proto/state/snapshot_state.h"
 #include "tests/suite.h"
 
 #define WEB      "[role web]\nnodes = alpha, beta\nresources = app\n"

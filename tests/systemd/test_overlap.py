@@ -3,6 +3,8 @@
 twice. A reboot in a container ends that container, and nothing else."""
 
 import json
+import os
+import re
 
 import pytest
 
@@ -27,6 +29,11 @@ RESOURCES = {
         "stop_timeout": "2s",
     },
 }
+DROP_IN = "/etc/systemd/system/failoverd.service.d/earlier.conf"
+WITHOUT_REBOOT = """[Service]
+AmbientCapabilities=~CAP_SYS_BOOT
+CapabilityBoundingSet=~CAP_SYS_BOOT
+"""
 FENCES = "[fence alpha]\nagent = /bin/true\n[fence beta]\nagent = /bin/true\n"
 
 
@@ -49,7 +56,6 @@ def works(cluster, node):
     return cluster.containers[node].run("test", "-e", "/run/work")[0] == 0
 
 
-@pytest.mark.keys(cluster="accept_overlap", role="release", resource="accept_overlap kill_suffices")
 @pytest.mark.parametrize(
     "section, lines, release_ms",
     [
@@ -74,6 +80,64 @@ def test_check_tells_the_release_of_the_role(cluster, section, lines, release_ms
 def test_the_cluster_is_healthy_without_a_key(cluster):
     cluster.must("alpha", "status", "--wait")
     assert "this host is reset by a reboot" in cluster.command("beta", "check")[1]
+
+
+def deploy(cluster, text):
+    cluster.started_with.add(text)
+    for member in cluster.members:
+        cluster.containers[member].must("tee", "/etc/failoverd/failoverd.ini", text=text)
+        cluster.must(member, "reload")
+    cluster.must("alpha", "status", "--wait")
+
+
+def takeover_s(cluster):
+    return float(re.search(r"vm +([\d.]+) s", cluster.command("w1", "check", "--all")[1])[1])
+
+
+@pytest.mark.keys(cluster="accept_overlap", role="release", resource="accept_overlap kill_suffices")
+def test_the_owner_tells_the_others_what_its_role_needs(cluster):
+    text = cluster.configuration
+    assert 14 < takeover_s(cluster) < 15
+    deploy(cluster, text.replace("[role vm]", "[role vm]\nrelease = 20s"))
+    assert 22 < takeover_s(cluster) < 23
+    killed = text.replace("[resource guest]", "[resource guest]\nkill_suffices = yes")
+    deploy(cluster, killed.replace("[resource disk]", "[resource disk]\naccept_overlap = yes"))
+    assert takeover_s(cluster) < 3
+    deploy(cluster, text)
+    assert takeover_s(cluster) > 14
+
+
+def replace_guard(cluster, node):
+    guard = cluster.show(node, "MainPID")
+    cluster.systemctl(node, "daemon-reload")
+    cluster.containers[node].must("kill", "-KILL", guard)
+    cluster.wait_for(lambda: cluster.show(node, "MainPID") not in (guard, "0"), "another guard")
+    cluster.wait_active(node)
+
+
+def test_an_upgrade_gives_the_right_to_reboot_and_stops_nothing(cluster):
+    """The unit of 0.10.0 lacks that right, and a reload does not add it."""
+    alpha, epoch = cluster.containers["alpha"], cluster.status("alpha").epoch("vm")
+    alpha.must("mkdir", "-p", os.path.dirname(DROP_IN))
+    alpha.must("tee", DROP_IN, text=WITHOUT_REBOOT)
+    replace_guard(cluster, "alpha")
+    cluster.wait_for(lambda: "vm may run twice" in cluster.command("alpha", "status")[1], "a risk")
+    alpha.must("rm", DROP_IN)
+    cluster.systemctl("alpha", "daemon-reload")
+    alpha.must("/usr/local/share/failoverd/reload-after-upgrade")
+    cluster.must("alpha", "status", "--wait")
+    assert cluster.status("alpha").epoch("vm") == epoch and works(cluster, "alpha")
+
+
+def test_the_unit_lets_the_daemon_reach_a_watchdog(cluster):
+    """The device is /dev/full under another name."""
+    beta = cluster.containers["beta"]
+    beta.must("mknod", "-m", "600", "/dev/watchdog", "c", "1", "7")
+    replace_guard(cluster, "beta")
+    seen = f"/proc/{cluster.show('beta', 'MainPID')}/root/dev/watchdog"
+    assert beta.must("stat", "--format", "%G %a", seen).strip() == "failoverd 660"
+    assert "/dev/watchdog rw" in cluster.show("beta", "DeviceAllow")
+    beta.must("rm", "/dev/watchdog")
 
 
 def test_the_takeover_waits_for_the_stop_command_of_a_unit(cluster):

@@ -77,6 +77,7 @@ void database_reset(struct world *world)
 			continue;
 		begin_branch(world, db);
 		db->synced = db->log.position = (uint64_t)rng_between(&world->rng, 1, 100);
+		db->installed = db->log;
 	}
 	world_plan(world, 0, &(struct happening){.kind = HAPPEN_DATA});
 }
@@ -332,7 +333,9 @@ void database_status(const struct world *world, uint8_t h, struct copy_status *s
 	status->can_reload = true;
 	status->rewinds_at_start = db->has_crashed;
 	status->data = db->id;
-	status->user_data = db->log.position == 0 ? USER_DATA_NONE : USER_DATA_POSSIBLE;
+	const bool is_as_installed = db->id == 0 && db->log.branch == db->installed.branch &&
+	                             db->log.position == db->installed.position;
+	status->user_data = is_as_installed ? USER_DATA_NONE : USER_DATA_POSSIBLE;
 	status->position = db->log.position;
 	status->durable = db->synced;
 	if (db->state == COPY_REPLICA && db->replay_stops_at != 0)

@@ -36,12 +36,13 @@ struct database {
 	uint8_t follows;
 	uint16_t waits_for, connected;
 	uint64_t confirmed[MEMBERS_MAX];
-	bool has_clients;    /* it was promoted by its driver, not by hand */
-	bool is_broken;      /* it does not start */
-	bool is_stalled;     /* it stays connected, and receives nothing */
-	bool has_crashed;    /* as a primary, and has not run since */
-	bool has_kept;       /* as in copy_status */
-	int64_t complete_at; /* it last had all that its primary had */
+	bool has_clients;        /* it was promoted by its driver, not by hand */
+	bool is_broken;          /* it does not start */
+	bool is_stalled;         /* it stays connected, and receives nothing */
+	bool has_crashed;        /* as a primary, and has not run since */
+	bool has_kept;           /* as in copy_status */
+	int64_t complete_at;     /* it last had all that its primary had */
+	struct writes installed; /* what the package has made, which is no user data */
 	struct writes backup;
 	uint32_t backup_id;
 	struct writes restored; /* the last backup that was put back; the operator still has it */

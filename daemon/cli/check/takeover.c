@@ -133,7 +133,7 @@ static void add_role(const struct check *check, uint8_t role, struct span electi
 	(void)cJSON_AddItemToArray(list, item);
 	(void)cJSON_AddStringToObject(item, "name", setup->roles[role].name);
 	json_ms(item, "release_ms", release);
-	json_ms(item, "takeover_ms", takeover);
+	(void)cJSON_AddNumberToObject(item, "takeover_ms", (double)takeover.ns / 1e6);
 	(void)cJSON_AddStringToObject(item, "advice", advice);
 	if (check->format != CHECK_TEXT || setup->is_pair)
 		return;
@@ -157,7 +157,7 @@ void check_takeover(const struct check *check, cJSON *result)
 	                                 ? setup_pair_takeover(setup)
 	                                 : span_plus(timing_promise(setup->timing), election);
 
-	json_ms(result, "takeover_ms", takeover);
+	(void)cJSON_AddNumberToObject(result, "takeover_ms", (double)takeover.ns / 1e6);
 	if (check->format == CHECK_TEXT && setup->is_pair)
 		print_pair_time(setup);
 	else if (check->format == CHECK_TEXT)

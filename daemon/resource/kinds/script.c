@@ -129,9 +129,11 @@ static void start_ended(struct script *script, const char *problem)
 	 * may be missing too. */
 	if (script->never_started)
 		tracking_remove(script->resource, "script");
-	if (script->phase != SCRIPT_STARTING || script->is_put_off)
+	if (script->phase != SCRIPT_STARTING)
 		return;
-	if (script->is_start_adopted)
+	if (script->is_put_off)
+		script_task_kill(&script->commands[COMMAND_START]); /* see on_command_gone */
+	else if (script->is_start_adopted)
 		ask_after_start(script);
 	else if (problem != NULL)
 		report_failure(script, COMMAND_START, problem);

@@ -341,6 +341,7 @@ def run_script_of_package(hosts, script):
     for name in "systemd-sysusers", "systemd-tmpfiles":
         hosts.script(name, "")
     text = (paths.ROOT / "packaging" / script).read_text().replace("/run/systemd/system", "/")
+    text = text.replace("/usr/share/failoverd/", f"{paths.ROOT}/scripts/systemd/")
     return subprocess.run(
         ["/bin/sh", "-c", text, script, "configure"],
         env={**os.environ, "PATH": f"{hosts.cluster.path}:{os.environ['PATH']}"},

@@ -115,7 +115,7 @@ def test_why_this_host_was_rebooted_is_told_once_and_shown_from_then_on(cluster)
     (state / "last-escalation").write_text("web: still up here")
     told = "failoverd rebooted this host"
     status = cluster.alpha.start().ready().status()
-    assert status["escalation"]["means"] == "none"
+    assert status["escalation"]["means"] == "when-needed"
     assert status["escalation"]["last_why"] == "web: still up here"
     assert any(told in warning for warning in status["warnings"])
     cluster.alpha.end()

@@ -11,7 +11,9 @@ WATCHERS = {
     "probe": PROBE + "probe_timeout = 10s\n",
     "probe_lease": PROBE + "probe_timeout = 3s\nprobe_lease = yes\n",
     "status": "status = {watch}\nstatus_interval = 100ms\nstray = ignore\n",
-    "node": "[resource gateway]\ntype = probe\n{user}" + PROBE + "probe_timeout = 10s\n",
+    "node": "status = /bin/true\nstray = ignore\n[resource gateway]\ntype = probe\n{user}"
+    + PROBE
+    + "probe_timeout = 10s\n",
 }
 
 
