@@ -24,7 +24,7 @@ static const struct cli_option home_option = {
     .name = "--home", .help = "move the role to the first node in its list of nodes"};
 static const struct cli_option loss_option = {
     .name = "--accept-data-loss",
-    .help = "use the data on NODE, although another node may have newer data"};
+    .help = "use the data on NODE, although another node may have newer or other data"};
 
 struct where {
 	char owner[NAME_BYTES];     /* the role's owner, or "" */

@@ -115,7 +115,7 @@ bool slow_stops_can_reset(const struct slow_stops *stops, uint8_t role,
 	     (!feeder->proven || is_trusted(feeder))))
 		return true;
 	(void)snprintf(why, SLOW_STOPS_WHY_BYTES,
-	               "this host cannot reset itself if the stop of %s hangs: see `failoverd "
+	               "the host cannot reset itself if the stop of %s hangs: see `failoverd "
 	               "check`, or set accept_overlap = yes for it",
 	               stops->roles[role].slowest->name);
 	return false;

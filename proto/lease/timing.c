@@ -86,6 +86,13 @@ bool member_may_be_replaced(const struct member *m, struct instant now)
 		if (has_lease(&role->claim, now) &&
 		    (is_short || is_writing || moves || role->claim.is_gated))
 			return false;
+		/* The next process would begin the stop commands anew, and miss the release. */
+		if (role->claim.state == CLAIM_RELEASING &&
+		    role->claim.release_limit.ns > m->timing.release.ns &&
+		    instant_before(
+			now, instant_plus(role->claim.lease_end, role->claim.release_limit)) &&
+		    !has_lease(&role->claim, now))
+			return false;
 		/* The next process would seek again, and the prolonged promises that this one was
 		 * given would block the role until they expire (voter.c). */
 		if (role->claim.state == CLAIM_SEEKING)

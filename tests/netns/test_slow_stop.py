@@ -82,6 +82,40 @@ def test_a_daemon_that_exits_with_a_failed_stop_resets_the_host(make, tmp_path):
     ledger.cluster.power_off("alpha")
 
 
+def test_a_stop_that_fails_until_shortly_before_its_timeout_resets_nothing(make, tmp_path):
+    """As for a mount, which is busy until its user has stopped."""
+    ledger = ledger_of(make, tmp_path, "11s")
+    ledger.stick("alpha")
+    ledger.cluster.isolate("alpha")
+    ledger.cluster.wait_log("alpha", "repeating the stop")
+    ledger.cluster.pass_time(9)
+    ledger.mend("alpha")
+    wait_alone_on_beta(ledger)
+    assert ledger.cluster.members["alpha"].host.is_on()
+
+
+def test_a_reload_does_not_begin_a_forced_stop_anew(make, tmp_path):
+    ledger = ledger_of(make, tmp_path, "6s")
+    ledger.takes("alpha", 5)
+    ledger.cluster.isolate("alpha")
+    ledger.cluster.wait_log("alpha", "lease expired")
+    ledger.cluster.pass_time(3)
+    ledger.cluster.command("alpha", "reload")
+    wait_alone_on_beta(ledger)
+    assert ledger.cluster.members["alpha"].host.is_on()
+
+
+def test_a_member_tells_that_the_owner_asks_for_no_time_to_stop(make, tmp_path):
+    """An owner of version 0.10 sends the same as one whose file accepts the overlap."""
+    cluster = Ledger(make, tmp_path).cluster
+    file = cluster.members["beta"].directory / "failoverd.ini"
+    file.write_text(file.read_text().replace("accept_overlap = yes", ""))
+    cluster.must("beta", "reload")
+    cluster.wait_for(
+        lambda: "web may run twice, as alpha asks" in cluster.command("beta", "status")[1], "a risk"
+    )
+
+
 def test_a_planned_move_waits_only_for_the_real_stop(make, tmp_path):
     ledger = ledger_of(make, tmp_path, "5m")
     ledger.cluster.must("w1", "move", "web", "beta", "--wait", "--timeout", "30s")
@@ -94,7 +128,7 @@ def test_a_host_that_cannot_reset_itself_refuses_the_role(make, tmp_path):
     cluster.end_daemon("beta", signal.SIGTERM)
     cluster.members["beta"].launcher = NO_REBOOT
     cluster.start("beta")
-    cluster.wait_log("beta", "this host cannot reset itself")
+    cluster.wait_log("beta", "the host cannot reset itself")
     code, _, err = cluster.command("w1", "move", "web", "beta", "--wait")
     assert code == 1 and ledger.where() == ["alpha"], err
     code, out, _ = cluster.command("beta", "check")

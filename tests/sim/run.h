@@ -122,7 +122,15 @@ struct plot {
 };
 
 /* Why a takeover took longer than a promise, a heartbeat and ten round trips. */
-enum delay { DELAY_NONE, DELAY_FENCING, DELAY_DISARM, DELAY_PASSIVE, DELAY_CHANGE, DELAY_SCRIPT };
+enum delay {
+	DELAY_NONE,
+	DELAY_FENCING,
+	DELAY_DISARM,
+	DELAY_PASSIVE,
+	DELAY_CHANGE,
+	DELAY_STORING,
+	DELAY_SCRIPT
+};
 enum { DELAYS = DELAY_SCRIPT + 1 };
 
 /* The others are kept off for a forced quorum. */

@@ -194,9 +194,10 @@ static void report_timed(const struct total *total)
 	printf("sim: the others waited: %" PRIu64 " for fencing, %" PRIu64
 	       " for the end of disarm, %" PRIu64 " for a passive witness, %" PRIu64
 	       " for a change of the voters, %" PRIu64
+	       " for a longer promise to be stored, %" PRIu64
 	       " for a script that was heard to be still stopping\n",
 	       timed[DELAY_FENCING], timed[DELAY_DISARM], timed[DELAY_PASSIVE], timed[DELAY_CHANGE],
-	       timed[DELAY_SCRIPT]);
+	       timed[DELAY_STORING], timed[DELAY_SCRIPT]);
 }
 
 static void report_assumptions(const struct total *total)

@@ -302,6 +302,17 @@ static int64_t change_wait(const struct world *world, const struct loss *loss)
 	return changes * (retry(world) + 2 * world->plan.write_max);
 }
 
+/* The voters store a longer promise before they give it to a node that needs more than the owner. */
+static int64_t storing_wait(const struct world *world, const struct loss *loss, uint8_t role)
+{
+	const struct setup_role *own = &world->hosts[loss->owner].setup.roles[role];
+	for (uint8_t h = 0; h < world->plan.member_count; h++)
+		if (role < world->hosts[h].setup.role_count &&
+		    world->hosts[h].setup.roles[role].release.ns > own->release.ns)
+			return retry(world) + 2 * world->plan.write_max;
+	return 0;
+}
+
 /* How much later than the plain bound the role may start. *reason: the largest part of that. */
 static int64_t allowance(const struct world *world, const struct loss *loss, uint8_t role,
                          enum delay *reason)
@@ -311,6 +322,7 @@ static int64_t allowance(const struct world *world, const struct loss *loss, uin
 	    [DELAY_CHANGE] = change_wait(world, loss),
 	    [DELAY_DISARM] = loss->disarm,
 	    [DELAY_PASSIVE] = passive_wait(world, loss, role),
+	    [DELAY_STORING] = storing_wait(world, loss, role),
 	    [DELAY_SCRIPT] = script_wait(world, loss, role),
 	};
 	int64_t sum = 0;

@@ -47,7 +47,9 @@ void check_overlap(struct check *check, const struct config_resource *resource)
 		check_ok(check, row.text,
 		         "only its stop command ends it; if that fails or is late after a lost "
 		         "lease, this host is reset by %s",
-		         has_watchdog(config, stop) ? "its watchdog" : "a reboot");
+		         has_watchdog(config, stop)
+		             ? "its watchdog"
+		             : "a reboot, which needs a live guard or worker");
 	else if (code == CODE_SYSTEM)
 		check_unknown(check, row.text, "%s", why.text);
 	else

@@ -76,15 +76,17 @@ static void add_owed_stop(cJSON *problems, const struct status_sources *from, ui
 	const char *node = setup->members[setup->self].name;
 
 	if (view.owes_stop && view.problem[0] == '\0')
-		json_sentence(problems,
-		              "%s may still run on %s, which went down with it: stopping it", name,
-		              node);
+		json_sentence(
+		    problems,
+		    "%s may still run on %s, where no stop of it is recorded: stopping it", name,
+		    node);
 	else if (view.owes_stop)
-		json_sentence(problems,
-		              "%s may still run on %s, which went down with it; if not, run "
-		              "`failoverd clear %s %s`: %s",
-		              name, node, setup->roles[from->strays->of[index].role].name, node,
-		              view.problem);
+		json_sentence(
+		    problems,
+		    "%s may still run on %s, where no stop of it is recorded; if not, run "
+		    "`failoverd clear %s %s`: %s",
+		    name, node, setup->roles[from->strays->of[index].role].name, node,
+		    view.problem);
 }
 
 static void add_resource(const struct status_health *health, const struct status_sources *from,
@@ -231,6 +233,24 @@ static void add_overlaps(cJSON *risks, const struct status_sources *from)
 			              from->config->setup.roles[r].name, why);
 }
 
+/* Only the owner can ask for a longer promise, which one of version 0.10 does not. */
+static void add_short_releases(cJSON *risks, const struct member *m, uint8_t owner)
+{
+	const struct setup *setup = m->setup;
+	const struct peer *peer = &m->peers[owner];
+
+	for (uint8_t r = 0; r < setup->role_count; r++)
+		if (peer->roles[r].known && peer->roles[r].report.claim == CLAIM_HOLDING &&
+		    instant_before(m->now, peer->roles[r].fresh_until) &&
+		    peer->roles[r].report.release.ns == 0 &&
+		    setup->roles[r].release.ns > peer->timing.release.ns)
+			json_sentence(
+			    risks,
+			    "%s may run twice, as %s asks for no time to stop it: upgrade "
+			    "that node, or give it the same file",
+			    setup->roles[r].name, setup->members[owner].name);
+}
+
 /* Adds the faults that this member observes. Uses only the lists `problems`, `risks` and
  * `warnings`. */
 static void add_own(const struct status_health *health, const struct status_sources *from,
@@ -276,6 +296,7 @@ static void add_reported(const struct status_health *health, const struct status
 	member_view_peer(from->member, member, now, &view);
 	if (!view.heard)
 		return;
+	add_short_releases(health->risks, from->member, member);
 	if (report == NULL) {
 		const char *finding = fault_news_disagreement(
 		    from->fault_news, member, from->config->setup.timing.lease, now);

@@ -17,6 +17,7 @@
 #include "config/config.h"
 #include "config/text.h"
 #include "daemon/platform/linux/spawn.h"
+#include "daemon/platform/linux/systemd_unit.h"
 #include "daemon/platform/linux/unit_start.h"
 #include "daemon/platform/service_check.h"
 #include "daemon/platform/x509.h"
@@ -210,7 +211,10 @@ static void copy_word(char out[SERVICE_NAME_BYTES], const char *words)
 /* Collects the settings that decide whether a crash leaves the unit's stop command undone. */
 static void take_stop_line(const char *line, struct block *block)
 {
-	block->has_stop |= strncmp(line, "ExecStop={", strlen("ExecStop={")) == 0;
+	static const char stop[] = "ExecStop={ path=";
+	if (strncmp(line, stop, strlen(stop)) == 0)
+		block->has_stop |=
+		    !unit_program_is_kill(line + strlen(stop), strcspn(line + strlen(stop), " "));
 	block->has_stop_post |= strncmp(line, "ExecStopPost={", strlen("ExecStopPost={")) == 0;
 	block->remains |= strcmp(line, "RemainAfterExit=yes") == 0;
 	block->forks |= strcmp(line, "Type=forking") == 0;

@@ -63,10 +63,13 @@ struct service_manager {
 /* --- properties */
 
 /* Reads the program and the arguments of a command into one digest. */
-static int take_words(const struct sd_bus_api *api, sd_bus_message *message, uint64_t *digest)
+static int take_words(const struct sd_bus_api *api, sd_bus_message *message,
+                      struct unit_command *command)
 {
+	uint64_t *digest = &command->digest;
 	const char *word = "";
 	int result = api->message_read(message, "s", &word);
+	command->is_kill = unit_program_is_kill(word, strlen(word));
 	if (result > 0)
 		result = api->message_enter_container(message, 'a', "s");
 	for (*digest = 0; result > 0; result = api->message_read(message, "s", &word))
@@ -80,7 +83,7 @@ static int take_command(const struct sd_bus_api *api, sd_bus_message *message,
 	struct unit_command command;
 	uint64_t time_of_day;
 	uint32_t pid;
-	int result = take_words(api, message, &command.digest);
+	int result = take_words(api, message, &command);
 	if (result >= 0)
 		result = api->message_read(message, "bttttuii", &command.ignores_failure,
 		                           &time_of_day, &command.began, &time_of_day,

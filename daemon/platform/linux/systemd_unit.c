@@ -195,7 +195,7 @@ static void write_reason(const struct unit_facts *facts, char *text, size_t size
 
 /* Returns whether only the unit's stop command ends its work. A unit with ExecStop= needs it,
  * except for a classic daemon: that forks, its unit asks systemd to kill all that the main process
- * leaves, and its ExecStop= only makes the stop graceful. */
+ * leaves, and its ExecStop= only makes the stop graceful. So does a mere signal. */
 static bool needs_stop_command(const struct unit_facts *facts)
 {
 	if (unit_type_of(facts->id) == UNIT_MOUNT)
@@ -204,8 +204,17 @@ static bool needs_stop_command(const struct unit_facts *facts)
 		return strcmp(facts->sub_state, "exited") == 0;
 	if (facts->remains)
 		return facts->stop.count + facts->stop_post.count > 0;
-	return facts->stop.count > 0 &&
+	return facts->stop.count > (facts->stop.first[0].is_kill ? 1u : 0u) &&
 	       (strcmp(facts->type, "forking") != 0 || strcmp(facts->kill_mode, "mixed") != 0);
+}
+
+bool unit_program_is_kill(const char *path, size_t length)
+{
+	static const char *const paths[] = {"kill", "/bin/kill", "/usr/bin/kill"};
+	for (size_t i = 0; i < sizeof paths / sizeof *paths; i++)
+		if (strlen(paths[i]) == length && memcmp(paths[i], path, length) == 0)
+			return true;
+	return false;
 }
 
 void unit_commands_add(struct unit_commands *commands, const struct unit_command *command)

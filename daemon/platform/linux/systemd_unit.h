@@ -22,6 +22,7 @@ struct unit_command {
 	uint64_t digest;       /* a digest of the program and its arguments */
 	int ignores_failure;   /* the command has the prefix "-" */
 	uint64_t began, ended; /* in microseconds; 0 if the command has not begun or ended */
+	bool is_kill;          /* the program is kill(1) */
 	int32_t code, status;  /* how the command ended, like main_code and main_status */
 };
 
@@ -80,6 +81,8 @@ const struct unit_property *unit_property_find(const char *name);
 void unit_update(struct unit_facts *facts);
 
 /* Adds one command to `commands`, which must start as all zero. */
+/* Returns whether the path, which has this length, is that of kill(1). */
+bool unit_program_is_kill(const char *path, size_t length);
 void unit_commands_add(struct unit_commands *commands, const struct unit_command *command);
 
 bool unit_is_frozen(const struct unit_facts *facts);

@@ -12,6 +12,7 @@
  * them see. Processes that the commands leave behind are killed after `stop`, and in a forced
  * release during it.
  */
+#include "daemon/enforce/ledger.h"
 #include "daemon/resource/kinds/script.h"
 
 #include <stdio.h>
@@ -26,6 +27,7 @@
 /* The back-off for a failed `stop`. Retries must not load the host, but the limit is short enough
  * for an operator who fixes the cause and waits. */
 static const struct span REST_FIRST = {1000000000LL};
+static const struct span REST_URGENT = {500 * 1000000LL};
 static const struct span REST_LIMIT = {30 * 1000000000LL};
 /* How long processes may outlive a successful `stop`: some agents only signal their program, which
  * then needs a moment to undo what it has set up. */
@@ -174,7 +176,11 @@ static void rest_for(struct script *script, struct span pause)
 static void enter_resting(struct script *script, const char *why)
 {
 	struct resource *resource = script->resource;
-	const struct span rest = script->rest;
+	/* The stop may fail only until another resource is down, and a reset may be due soon. */
+	const bool is_urgent =
+	    script->is_forced && resource->context->memory != NULL &&
+	    ledger_needs_reset(resource->context->memory, resource->config->name);
+	const struct span rest = is_urgent ? REST_URGENT : script->rest;
 	log_write(resource->context->log, LEVEL_ERROR,
 	          "resource %s: may still run here: %s%s%s; repeating the stop in %s",
 	          resource->config->name, resource->detail, resource->detail[0] == '\0' ? "" : "; ",

@@ -176,7 +176,7 @@ def test_check_cannot_tell_what_is_on_a_file_system_that_comes_with_the_role(hos
             host.good()
             .replace("/bin/sleep 4321", program)
             .replace("resources = ", "resources = disk, ")
-            + f"\n[resource disk]\n{USER}{mount}\n"
+            + f"\n[resource disk]\n{USER}{mount}\naccept_overlap = yes\n"
         )
         result = host.check()
         assert f"{row} app command: {program}: " in result.out, result.text
@@ -217,7 +217,9 @@ SCRIPT = "type = script\nstart = {0} start\nstop = {0} stop\nstatus = {0} status
 
 
 def with_resource(host, text):
-    host.write(host.good().replace("type = process\ncommand = /bin/sleep 4321", text))
+    """No test has the right to reboot, without which a script would be refused."""
+    good = host.good().replace("[cluster]", "[cluster]\naccept_overlap = yes")
+    host.write(good.replace("type = process\ncommand = /bin/sleep 4321", text))
 
 
 @pytest.mark.parametrize("text", [None, b"#!/bin/sh\r\n", b"exit 0\n", b"#!/nowhere/sh\n"])

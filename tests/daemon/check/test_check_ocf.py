@@ -21,6 +21,8 @@ def make_host(tmp_path):
 def check(host, agent, *lines):
     """With an agent in place of the good program, as the user of the test."""
     good = host.good().replace("type = process", "type = ocf").replace(USER, "")
+    # No test has the right to reboot, without which an agent would be refused.
+    good = good.replace("[cluster]", "[cluster]\naccept_overlap = yes")
     host.write(
         good.replace(
             "command = /bin/sleep 4321",
