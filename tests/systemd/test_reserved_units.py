@@ -202,7 +202,7 @@ def wait_held(cluster, role, node, other):
     cluster.until(lambda: words in cluster.command("w1", "status")[1], "the role is held")
     assert not cluster.holds(other, f"test -e /var/tmp/{role}")
     cluster.type(node, f"rm /var/tmp/{role} /run/*-fails")
-    cluster.must("w1", "clear", role, node)
+    cluster.must(node, "clear", role, node)
 
 
 def test_the_stop_command_runs_after_a_crash(cluster):
