@@ -10,8 +10,8 @@ from . import paths
 from .host import LabError
 from .programs import make_once
 
-#: The last version that was released; until there is one, a commit with the present formats.
-COMMIT = "936dfd0ffed4f5a31b66ea50fbf83fe79aaa95cb"
+#: The last version that was released, 0.10.0.
+COMMIT = "72327c010ba2c2f5c8fe128de07e8447e4b72e22"
 #: 0.9.0, whose datagrams are no longer understood, but whose state must be.
 FIRST_RELEASE = "09ac20f24c0c010d83088719e68344ee06a4839f"
 #: A program that was built from it before, to save the time.
