@@ -317,8 +317,10 @@ static int64_t storing_wait(const struct world *world, const struct loss *loss, 
 static int64_t allowance(const struct world *world, const struct loss *loss, uint8_t role,
                          enum delay *reason)
 {
+	/* The promise that begins when a fenced owner returns has the role's own release, too. */
+	const int64_t fenced = fencing_wait(world, loss);
 	const int64_t waits[DELAYS] = {
-	    [DELAY_FENCING] = fencing_wait(world, loss),
+	    [DELAY_FENCING] = fenced > 0 ? fenced + loss->longer[role] : 0,
 	    [DELAY_CHANGE] = change_wait(world, loss),
 	    [DELAY_DISARM] = loss->disarm,
 	    [DELAY_PASSIVE] = passive_wait(world, loss, role),
