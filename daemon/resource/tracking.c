@@ -121,7 +121,7 @@ static enum code enter(const struct resource *resource, const char *what,
 		return CODE_OK;
 	memset(&entry, 0, sizeof entry);
 	entry.kind = part->kind;
-	/* A stop that is only a precaution, as for a resource that never started, resets nothing. */
+	/* A stop as a precaution, as of a resource that never started, resets nothing. */
 	entry.needs_reset = part->kind == LEDGER_SCRIPT && needs_reset(resource) &&
 	                    (!run_record->is_stopping ||
 	                     ledger_needs_reset(resource->context->memory, run_record->resource));

@@ -302,7 +302,7 @@ static int64_t change_wait(const struct world *world, const struct loss *loss)
 	return changes * (retry(world) + 2 * world->plan.write_max);
 }
 
-/* The voters store a longer promise before they give it to a node that needs more than the owner. */
+/* The voters store a longer promise before they give it to a node that needs more time. */
 static int64_t storing_wait(const struct world *world, const struct loss *loss, uint8_t role)
 {
 	const struct setup_role *own = &world->hosts[loss->owner].setup.roles[role];
