@@ -22,8 +22,8 @@ struct unit_command {
 	uint64_t digest;       /* a digest of the program and its arguments */
 	int ignores_failure;   /* the command has the prefix "-" */
 	uint64_t began, ended; /* in microseconds; 0 if the command has not begun or ended */
-	bool is_kill;          /* the program is kill(1) */
 	int32_t code, status;  /* how the command ended, like main_code and main_status */
+	bool is_kill;          /* the program is kill(1) */
 };
 
 /* All commands of one of a unit's settings, such as ExecStop=. */
