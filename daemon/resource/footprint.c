@@ -270,7 +270,7 @@ static void assign(struct footprints *footprints, const char *name)
 	for (unsigned f = 0; f < footprints->count; f++) {
 		struct footprint *footprint = &footprints->all[f];
 		if (footprint->phase == FOOTPRINT_STARTING) {
-			/* It may replace a container that was created anew. */
+			/* It may replace a container that was recreated. */
 			drop_ended(footprints, footprint);
 			add(footprints, footprint, name, false);
 		} else if (footprint->phase == FOOTPRINT_UP && footprint->work != WORK_NONE &&

@@ -86,7 +86,7 @@ bool member_may_be_replaced(const struct member *m, struct instant now)
 		if (has_lease(&role->claim, now) &&
 		    (is_short || is_writing || moves || role->claim.is_gated))
 			return false;
-		/* The next process would begin the stop commands anew, and miss the release. */
+		/* The next process would restart the stop commands and miss the release. */
 		if (role->claim.state == CLAIM_RELEASING &&
 		    role->claim.release_limit.ns > m->timing.release.ns &&
 		    instant_before(

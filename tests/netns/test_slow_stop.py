@@ -94,7 +94,7 @@ def test_a_stop_that_fails_until_shortly_before_its_timeout_resets_nothing(make,
     assert ledger.cluster.members["alpha"].host.is_on()
 
 
-def test_a_reload_does_not_begin_a_forced_stop_anew(make, tmp_path):
+def test_a_reload_does_not_restart_a_forced_stop(make, tmp_path):
     ledger = ledger_of(make, tmp_path, "6s")
     ledger.takes("alpha", 5)
     ledger.cluster.isolate("alpha")

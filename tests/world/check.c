@@ -55,7 +55,7 @@ static bool claims(const struct host *host, uint64_t role)
 }
 
 /* A script whose `stop` takes longer than the others wait for it. Only with accept_overlap is that
- * excused, as long as its host goes on stopping it, and says so. */
+ * excused, while its host is still stopping it and reports that. */
 static bool is_overdue(const struct world *world, uint8_t h, uint8_t role)
 {
 	const struct host *host = &world->hosts[h];

@@ -131,7 +131,7 @@ enum code platform_reboot_now(struct error *error)
 	enum code code = delegate(reboot_orderly, NULL, span_ms(PLATFORM_REBOOT_MS), &reason);
 	if (code == CODE_SYSTEM && reason != EPERM)
 		reason = reboot_orderly(NULL); /* no child could be created */
-	/* The key needs no capability, so it must not overrule whoever has withheld that. */
+	/* SysRq needs no capability, so it is not used if CAP_SYS_BOOT was denied. */
 	if (reason != EPERM && !is_container() && press_key())
 		return CODE_OK;
 	if (code == CODE_TIMEOUT)

@@ -180,7 +180,7 @@ static void look_at(struct oversight *oversight, struct resource *resource,
 	const bool is_maintained =
 	    instant_before(now, instance_maintained_until(&runner->table.instances, instance)) ||
 	    instant_before(now, watch->reload_until);
-	/* An operator may create the containers anew meanwhile. */
+	/* An operator may recreate the containers in the meantime. */
 	footprint->phase = (is_away || is_maintained) && footprint->work != WORK_NONE
 	                       ? FOOTPRINT_STARTING
 	                       : FOOTPRINT_UP;
