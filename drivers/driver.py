@@ -154,8 +154,8 @@ def sync(path: "str | bytes") -> None:
         os.close(descriptor)
 
 
-def write(path: str, text: str, mode: int = 0o600) -> bool:
-    """Replaces a file atomically and durably. Returns whether its text has changed."""
+def write(path: str, text: str, mode: int = 0o600, is_durable: bool = True) -> bool:
+    """Replaces a file atomically. Returns whether its text has changed."""
     if read(path) == text:
         return False
     temporary = path + ".new"
@@ -170,12 +170,14 @@ def write(path: str, text: str, mode: int = 0o600) -> bool:
             os.fchmod(file.fileno(), mode)
             file.write(text)
             file.flush()
-            os.fsync(file.fileno())
+            if is_durable:
+                os.fsync(file.fileno())
     except OSError as error:
         remove(temporary)
         raise OSError(error.errno, error.strerror, path) from None
     os.rename(temporary, path)
-    sync(os.path.dirname(path) or ".")
+    if is_durable:
+        sync(os.path.dirname(path) or ".")
     return True
 
 

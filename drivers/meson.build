@@ -6,7 +6,7 @@ install_data('drbd', install_dir: drivers_directory, install_mode: 'rwxr-xr-x')
 install_data('postgresql', install_dir: drivers_directory, install_mode: 'rwxr-xr-x')
 install_subdir('postgres', install_dir: drivers_directory, exclude_directories: '__pycache__')
 # PostgreSQL loads the shim, so it must suit that program, however ours are linked or instrumented.
-shim_sources = files('shim/commits.c', 'shim/sockets.c')
+shim_sources = files('shim/commits.c', 'shim/settings.c', 'shim/sockets.c')
 if get_option('static')
   postgresql_shim = custom_target(input: shim_sources, output: 'postgresql-shim.so',
     command: [cc.cmd_array(), '-std=c2x', '-D_GNU_SOURCE', '-O2', '-s', '-fPIC', '-shared',

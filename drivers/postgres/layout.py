@@ -33,6 +33,7 @@ ARCHIVE_GAP = "failoverd.archive-gap"  # segments that a primary lacked at its p
 RESTORING = "failoverd.restoring"  # outlasts recovery.signal, which PostgreSQL removes early
 BUNDLE = "failoverd.configuration"  # the configuration files: see configuration.py
 DESCRIPTION = "failoverd.primary"  # the primary's settings: see drift.py
+PINS = "failoverd.pinned"  # overrides postgresql.auto.conf: see drivers/shim/settings.c
 SIGNAL, RECOVERY = "standby.signal", "recovery.signal"
 # Files in the driver's directory beside the data, which belong to the node and are not copied.
 PASSWORD = "pgpass"
@@ -83,6 +84,9 @@ OPEN_DOOR = (
 SLOT_LIMIT_LEAST = 64 << 20
 FOLLOW_NOBODY = {"primary_conninfo": "", "primary_slot_name": ""}
 AS_REPLICA = {**FOLLOW_NOBODY, "synchronous_standby_names": NOBODY}
+#: The settings that decide who confirms a commit. They change while the server runs.
+PINNED = (*AS_REPLICA, "synchronized_standby_slots")
+PINS_HEADING = "# Do not edit: a takeover could lose commits. See failoverd-postgresql(7)."
 
 
 def entries(directory: str) -> list[str]:
@@ -172,6 +176,14 @@ def included(path: str, depth: int = 0) -> "Iterator[str]":
         for file in files:
             yield file
             yield from included(file, depth + 1)
+
+
+def pin(path: str, changes: dict[str, str]) -> None:
+    """Updates the file of the pinned settings. It needs no fsync, because the driver configures
+    the server before each start."""
+    settings = {**dict(assignments(path)), **changes}
+    lines = [setting_line(name, settings[name]) for name in PINNED if name in settings]
+    driver.write(path, "\n".join([PINS_HEADING, *lines, ""]), is_durable=False)
 
 
 def targets_in(settings: dict[str, str]) -> dict[str, str]:
@@ -418,8 +430,8 @@ class Layout:
         return None if wished == "*" else OPEN_DOOR
 
     def configure(self, changes: dict[str, str], data: "str | None" = None) -> None:
-        """Puts settings into postgresql.auto.conf, which overrides all other files."""
-        path, own_port = (f"{data or self.data}/{name}" for name in (AUTO, OWN_PORT))
+        """Puts settings into postgresql.auto.conf, which overrides the administrator's files."""
+        path, own_port, pins = (f"{data or self.data}/{name}" for name in (AUTO, OWN_PORT, PINS))
         changes, filed = {**self.required(), **changes}, read_settings(path)
         if filed.get("restore_command"):
             changes[SAVED_RESTORE_COMMAND] = filed["restore_command"]
@@ -450,6 +462,7 @@ class Layout:
         ]
         lines += [setting_line(*change) for change in sorted(changes.items())]
         driver.write(path, "\n".join(lines) + "\n")
+        pin(pins, changes)
         if not param("port"):
             driver.remove(own_port)
 

@@ -78,6 +78,11 @@ def unfit_for_slots(server: "Server") -> "str | None":
     return "there are more slots than max_replication_slots" if is_exceeded else None
 
 
+def no_senders(server: "Server") -> "str | None":
+    is_off = server.settings().get("max_wal_senders") == "0"
+    return "max_wal_senders = 0 would prevent the next start" if is_off else None
+
+
 def too_many_prepared(server: "Server") -> "str | None":
     limit = server.settings().get("max_prepared_transactions", "0")
     count = int(server.sql.value("SELECT count(*) FROM pg_prepared_xact()"))
@@ -113,6 +118,8 @@ def obstacle(server: "Server") -> "str | None":
         missing_tls_file,
         open_key,
         unfit_for_slots,
+        no_senders,
+        shim.overruling_option,
         too_many_prepared,
     )
     return next(filter(None, (check(server) for check in checks)), None)

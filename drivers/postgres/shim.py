@@ -5,6 +5,7 @@ import os
 
 import driver
 from driver import Failure, param
+from postgres import layout
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -47,6 +48,12 @@ def missing_library(_: "Server") -> "str | None":
     return f"{LIBRARY} cannot be read: {WAY_OUT}" if is_missing else None
 
 
+def overruling_option(_: "Server") -> "str | None":
+    """Returns a problem if the command line would override a setting that the library pins."""
+    names = [name for name in layout.option_settings() if name in layout.PINNED]
+    return f"remove {names[0]} from param.options: the driver sets it" if names else None
+
+
 def addresses() -> str:
     """Returns the list of addresses for the library: see drivers/shim/sockets.c."""
     if param("listen"):
@@ -60,7 +67,7 @@ def addresses() -> str:
 def prepare(server: "Server", variables: dict[str, str], is_private: bool) -> None:
     """Adds to the environment of a server what makes it load the library. A private server gets no
     further addresses."""
-    if problem := missing_library(server):
+    if problem := missing_library(server) or overruling_option(server):
         raise Failure(problem)
     if not is_wanted():
         return

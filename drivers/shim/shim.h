@@ -49,10 +49,10 @@ typedef void pg_utility_hook(void *statement, const char *text, bool is_read_onl
 #define PG_EXPORT extern __attribute__((weak, visibility("default")))
 
 PG_EXPORT bool IsUnderPostmaster;
-PG_EXPORT int MyProcPid, MyBackendType, PostPortNumber;
+PG_EXPORT int MyProcPid, MyBackendType, PostPortNumber, max_wal_senders;
 PG_EXPORT int64_t MyStartTime;
 PG_EXPORT uint64_t XactLastRecEnd;
-PG_EXPORT char *application_name;
+PG_EXPORT char *application_name, *DataDir;
 PG_EXPORT struct pg_client *MyProcPort;
 PG_EXPORT volatile sig_atomic_t InterruptPending, ProcDiePending, QueryCancelPending;
 PG_EXPORT pg_report_hook *emit_log_hook;
@@ -88,3 +88,6 @@ static inline void shim_report(int level, const char *subject, const char *text)
 /* Installs the hooks of commits.c. Call it once, in the postmaster, after it has loaded its
  * modules. `may_be_async` leaves a low synchronous_commit in force. */
 void commits_protect(bool may_be_async);
+
+/* Ends a starting postmaster whose settings could let a commit pass without the replicas. */
+void settings_verify(void);

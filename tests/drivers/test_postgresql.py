@@ -17,6 +17,7 @@ V16, V17, V18 = (pytest.param(version, marks=pytest.mark.long) for version in ("
 every_version = pytest.mark.parametrize(
     "version", [pytest.param(DEBIAN, marks=pytest.mark.ci), V16, V17, "18"]
 )
+every_version_after_ci = pytest.mark.parametrize("version", [DEBIAN, V16, V17, "18"])
 both_ends = pytest.mark.parametrize("version", [DEBIAN, V18])
 only_debian = pytest.mark.parametrize("version", [DEBIAN])
 #: Only the driver's own sessions may commit without the replica.

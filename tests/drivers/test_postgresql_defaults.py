@@ -6,6 +6,7 @@ from postgresql_hosts import ADDRESSES, CONDA, DRIVERS, programs_of
 from test_postgresql import (  # noqa: F401 (fixtures and marks)
     both_ends,
     every_version,
+    every_version_after_ci,
     make_hosts,
     make_primary,
     make_synchronous_replica,
@@ -106,6 +107,56 @@ def test_alter_system_cannot_release_the_commits_that_wait(alpha):
     alpha.sql("ALTER SYSTEM SET work_mem = '7MB'", "RESET ALL")
     alpha.reload()
     assert alpha.status()["waits-for"] == "beta"
+
+
+#: Shell commands for the data directory, each of which would end the wait for the replica.
+EDITS = (
+    """echo "Synchronous_Standby_Names = ''" >>postgresql.auto.conf""",
+    "echo synchronous_standby_names = any_name >x; printf 'include x' >>postgresql.auto.conf",
+    "sed -i /^synchron/d postgresql.auto.conf",
+    "rm postgresql.auto.conf",
+    "install -m 0 /dev/null postgresql.auto.conf",
+)
+
+
+@every_version_after_ci
+def test_an_edit_of_the_files_releases_no_commit(alpha):
+    alpha.run("wait-for", WAIT_FOR="beta")
+    until(lambda: is_waiting(alpha, 0), "the end of the driver's own commit")
+    client = alpha.insert_that_waits(2)
+    show = "SELECT array_agg(setting ORDER BY name) FROM pg_settings WHERE name ~ '^synchron'"
+    before = alpha.sql(show)
+    for edit in EDITS:
+        alpha.as_postgres(f"cd {alpha.data}; {edit}")
+        alpha.sql("SELECT pg_reload_conf()")
+        alpha.sql("CHECKPOINT")  # the checkpointer has now read the files
+        assert alpha.sql(show) == before and is_waiting(alpha), edit
+    alpha.shell(f"rm {alpha.data}/postgresql.auto.conf")
+    alpha.run("wait-for")
+    assert client.wait(60) == 0
+
+
+@both_ends
+def test_an_edit_of_the_files_does_not_make_a_replica_confirm_commits(alpha, beta):
+    auto = beta.path("postgresql.auto.conf")
+    earlier = auto.read_text()
+    beta.run("follow")
+    auto.write_text(earlier)
+    beta.reload()
+    assert beta.sql("SHOW primary_conninfo") == ""
+
+
+@both_ends
+@pytest.mark.parametrize("name", ["max_wal_senders", "synchronous_standby_names"])
+def test_no_primary_starts_with_a_setting_under_which_no_commit_waits(alpha, name):
+    if name == "max_wal_senders":
+        alpha.configure("max_wal_senders = 0")
+    else:
+        alpha.variables["PARAM_options"] = f"-k /run/postgresql -c {name}="
+    assert alpha.attempt("reload") != 0 and name in alpha.output
+    position = alpha.run("demote")["position"]
+    assert alpha.attempt("promote", POSITION=position, WAIT_FOR="beta") != 0
+    assert name in alpha.output and not alpha.processes()
 
 
 @only_debian
