@@ -5,31 +5,27 @@ install_data('driver.py', 'drbd_netlink.py', install_dir: drivers_directory)
 install_data('drbd', install_dir: drivers_directory, install_mode: 'rwxr-xr-x')
 install_data('postgresql', install_dir: drivers_directory, install_mode: 'rwxr-xr-x')
 install_subdir('postgres', install_dir: drivers_directory, exclude_directories: '__pycache__')
-# PostgreSQL loads the shim, so it must suit that program, however ours are linked or instrumented.
-shim_sources = files('shim/commits.c', 'shim/settings.c', 'shim/sockets.c')
-if get_option('static')
-  postgresql_shim = custom_target(input: shim_sources, output: 'postgresql-shim.so',
-    command: [cc.cmd_array(), '-std=c2x', '-D_GNU_SOURCE', '-O2', '-s', '-fPIC', '-shared',
-      '-fvisibility=hidden', '-Wl,-z,relro,-z,now', hardening[0], '@INPUT@', '-o', '@OUTPUT@'],
-    depend_files: 'shim/shim.h', install: true, install_dir: drivers_directory)
-else
-  postgresql_shim = shared_module('postgresql-shim', shim_sources, name_prefix: '',
-    gnu_symbol_visibility: 'hidden', override_options: ['b_sanitize=none', 'b_coverage=false'],
-    install: true, install_dir: drivers_directory)
-endif
 install_data('mariadb', install_dir: drivers_directory, install_mode: 'rwxr-xr-x')
 install_subdir('maria', install_dir: drivers_directory, exclude_directories: '__pycache__')
 install_data('aside.py', 'certificate.py', 'unit.py', 'trees.py', install_dir: drivers_directory)
 install_data('reach.py', install_dir: drivers_directory)
 # Servers load these, so they must suit those programs, however ours are linked or instrumented.
-foreach name : ['mariadb', 'reach']
+libraries = {
+  'postgresql-shim': ['shim/commits.c', 'shim/settings.c', 'shim/sockets.c', 'preload/reach.c'],
+  'libfailoverd-mariadb': ['preload/mariadb.c'],
+  'libfailoverd-reach': ['preload/listeners.c', 'preload/reach.c'],
+}
+foreach name, sources : libraries
+  visibility = sources.contains('preload/reach.c') ? 'hidden' : 'default'
   if get_option('static')
-    custom_target(input: 'preload' / name + '.c', output: 'libfailoverd-' + name + '.so',
+    custom_target(input: sources, output: name + '.so',
       command: [cc.cmd_array(), '-std=c2x', '-D_GNU_SOURCE', '-O2', '-s', '-fPIC', '-shared',
-        '-Wl,-z,relro,-z,now', hardening[0], '@INPUT@', '-o', '@OUTPUT@'],
+        '-fvisibility=' + visibility, '-Wl,-z,relro,-z,now', hardening[0], '@INPUT@',
+        '-o', '@OUTPUT@'],
+      depend_files: ['shim/shim.h', 'preload/reach.h'],
       install: true, install_dir: drivers_directory)
   else
-    shared_module('failoverd-' + name, 'preload' / name + '.c',
+    shared_module(name, sources, name_prefix: '', gnu_symbol_visibility: visibility,
       override_options: ['b_sanitize=none', 'b_coverage=false'],
       install: true, install_dir: drivers_directory)
   endif

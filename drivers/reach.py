@@ -1,9 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Keeps a server reachable only where it was before, at its role's addresses, and from its peers.
 
-MariaDB and Redis can only be told where to listen, and then accept anybody there. The library from
-preload/reach.c closes the connections of other hosts at the places that are meant for the nodes.
-Addresses in this module have no wildcards but ANY4 and ANY6.
+The server listens where its own settings say. A preloaded library adds the other places, and closes
+the connections of other hosts at those that are meant for the nodes: see preload/reach.h.
 """
 
 import _socket  # `socket` takes as long to import as the interpreter takes to start
@@ -11,9 +10,14 @@ import os
 
 import driver
 
-ANY4, ANY6 = "0.0.0.0", "::"
-#: In a guarded place, this stands for each address.
-ANYWHERE = "any"
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+#: What the library does at a port: serve clients and nodes, serve only the nodes, and admit only
+#: the nodes even at the server's own addresses.
+FOR_CLIENTS, FOR_NODES, GUARDED = "c", "n", "g"
+TROUBLE = ".trouble"
 LIBRARY = "libfailoverd-reach.so"
 
 
@@ -42,32 +46,8 @@ def packed(address: str) -> bytes:
     return _socket.inet_pton(family, address.partition("%")[0])
 
 
-def plain(address: str) -> str:
-    """Returns an address as the library spells it."""
-    return _socket.inet_ntop(
-        _socket.AF_INET6 if ":" in address else _socket.AF_INET, packed(address)
-    )
-
-
-def resolve(name: str) -> list[str]:
-    """Returns the addresses of a name or an address. The server reports a name that has none."""
-    try:
-        return [plain(str(each[4][0])) for each in _socket.getaddrinfo(name.encode(), None)]
-    except OSError:
-        return []
-
-
 def own_addresses() -> list[str]:
     return driver.nodes().get(driver.variable("NODE"), [])
-
-
-def missing(bound: list[str], wanted: list[str]) -> list[str]:
-    """Returns the wanted addresses at which a server with these bindings does not listen."""
-    return [
-        address
-        for address in dict.fromkeys(wanted)
-        if not {plain(address), ANY6 if ":" in address else ANY4}.intersection(bound)
-    ]
 
 
 def source_for(address: str) -> str:
@@ -81,29 +61,34 @@ def source_for(address: str) -> str:
     return min(same_family, key=distance, default="")
 
 
-def note_peers(path: str) -> None:
-    """Writes the file with the addresses that the library admits, which include the host's own."""
+def addresses() -> str:
+    """Returns the list for the library: see preload/reach.c. The host itself counts as a peer."""
+    for_clients = driver.role_addresses()
+    peers = [each for some in driver.nodes().values() for each in some]
     lines = [
-        f"{plain(address)} {source_for(address)}\n"
-        for addresses in driver.nodes().values()
-        for address in addresses
+        *(f"c{each}" for each in for_clients),
+        *(f"n{each}" for each in own_addresses() if each not in for_clients),
+        *(f"p{each} {source_for(each)}".strip() for each in peers),
     ]
-    driver.write(path, "".join([*lines, "127.0.0.1 \n::1 \n"]))
+    return "\n".join([*lines, "p127.0.0.1", "p::1", ""])
 
 
-def variables(guarded: list[tuple[str, int]], peers: str) -> dict[str, str]:
-    """Returns the library's environment. `guarded` has addresses with ports; `peers` is a path."""
-    note_peers(peers)
-    places = (f"{each if each == ANYWHERE else plain(each)}/{port}" for each, port in guarded)
-    return {
-        "FAILOVERD_GUARDED": f" {' '.join(places)} ",
-        "FAILOVERD_PEERS": os.path.abspath(peers),
-        "FAILOVERD_FLOATING": f" {' '.join(map(plain, driver.role_addresses()))} ",
-    }
+def variables(path: str, ports: dict[str, list[int]]) -> dict[str, str]:
+    """Writes the list, and returns the environment of libfailoverd-reach.so. `ports` has the ports
+    for each of FOR_CLIENTS, FOR_NODES and GUARDED."""
+    driver.write(path, addresses())
+    words = (f"{use}{port}" for use in ports for port in ports[use] if port)
+    return {"FAILOVERD_REACH": os.path.abspath(path), "FAILOVERD_PORTS": f" {' '.join(words)} "}
 
 
-def restart_advice(bound: list[str]) -> "str | None":
-    """Returns a warning if the role has got an address since the server was started."""
-    for address in missing(bound, driver.role_addresses()):
-        return f"run `failoverd restart ROLE --all-copies` to listen at {address}"
-    return None
+def trouble(path: str) -> "str | None":
+    """Returns a warning if the library cannot listen at a place of the list."""
+    return driver.read(path + TROUBLE) or None
+
+
+def renew(path: str, connect: "Callable[[], object]") -> None:
+    """Tells a running server of a change of the nodes or of the role's addresses. The library reads
+    the list at each connection, so `connect` has to make a new one."""
+    if driver.write(path, addresses()) or trouble(path):
+        driver.remove(path + TROUBLE)  # the library tries again, and reports again
+        connect()

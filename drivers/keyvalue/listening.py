@@ -11,16 +11,8 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from .settings import Settings
 
-PEERS = f"{OWN}/peers"
-#: The server takes no more addresses in `bind`.
-MAX_ADDRESSES = 16
-WILDCARDS = {"*": reach.ANY4, "::*": reach.ANY6}
-
-
-def addresses(words: list[str]) -> list[str]:
-    """Returns the addresses for the words of a `bind` directive."""
-    names = (word.lstrip("-") for word in words)
-    return [address for name in names for address in reach.resolve(WILDCARDS.get(name, name))]
+ADDRESSES = f"{OWN}/addresses"
+WILDCARDS = ({"*", "0.0.0.0"}, {"::*", "::"})
 
 
 def is_left_open(record: dict[str, str]) -> bool:
@@ -29,37 +21,38 @@ def is_left_open(record: dict[str, str]) -> bool:
     return bool(record) and not record.get("confined") and not driver.param("listen")
 
 
+def ports(settings: "Settings") -> dict[str, list[int]]:
+    plain = int(settings.get("port", "6379")) * (settings.port_name != "port")
+    return {
+        reach.FOR_CLIENTS: [settings.port, plain],
+        reach.FOR_NODES: [settings.replication_port()],
+    }
+
+
 class Plan:
     """The words of `bind`, and the library's variables if the server needs the library."""
 
     def __init__(self, settings: "Settings", record: dict[str, str]) -> None:
-        self.is_confined = not is_left_open(record)
-        for_nodes = settings.unbound()
-        wanted = driver.role_addresses() * self.is_confined
-        for_clients = reach.missing(addresses(settings.bind + for_nodes), wanted)
-        added = ["-" + address for address in for_nodes + for_clients]
-        self.bind = [*settings.bind, *added][:MAX_ADDRESSES]
-        self.needs_library = self.is_confined and bool(added)
-        # The port with the derived certificate admits only the nodes by itself.
-        ports = [settings.port, int(settings.get("port", "6379")) * (settings.port_name != "port")]
-        self.guarded = [(address, port) for address in for_nodes for port in ports if port]
-        self.program = settings.program
+        self.settings, self.is_confined = settings, not is_left_open(record)
+        added = [] if self.is_confined else ["-" + address for address in settings.unbound()]
+        self.bind = [*settings.bind, *added]
 
     def variables(self) -> dict[str, str]:
-        if not self.needs_library:
+        bound = {word.lstrip("-") for word in self.bind}
+        if not self.is_confined or all(bound & wildcard for wildcard in WILDCARDS):
             return {}
-        if not reach.can_preload(reach.library(), self.program, "--version"):
+        if not reach.can_preload(reach.library(), self.settings.program, "--version"):
             raise Failure(
                 f"the server cannot load {reach.library()}: allow that, or open the server to all"
                 " networks with `param.listen = * -::*`"
             )
-        return {"LD_PRELOAD": reach.library(), **reach.variables(self.guarded, PEERS)}
+        return {"LD_PRELOAD": reach.library(), **reach.variables(ADDRESSES, ports(self.settings))}
 
 
 def warning(settings: "Settings", record: dict[str, str]) -> "str | None":
     """Returns a warning about the server that was started with this record."""
     if record.get("confined"):
-        return reach.restart_advice(addresses(record["bind"].split()))
+        return reach.trouble(ADDRESSES)
     if not is_left_open(record):
         return "run `failoverd restart ROLE --all-copies` to apply param.listen"
     if settings.unbound():

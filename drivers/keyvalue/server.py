@@ -198,7 +198,6 @@ class Server:
             "private": "yes" * is_private,
             "manifest": self.files.manifest,
             "confined": "yes" * plan.is_confined,
-            "bind": " ".join(plan.bind),
         }
         lines = [
             ("include", self.settings.path),

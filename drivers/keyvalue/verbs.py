@@ -270,7 +270,7 @@ class Copy:
         if facts["id"] and driver.variable("SECRET"):
             renew_secret(link)
             try:
-                reach.note_peers(listening.PEERS)
+                reach.renew(listening.ADDRESSES, lambda: self.server.connect_anew().close())
                 self.note_outdated(link)
                 if driver.current_verb() == "status" and (is_primary or self.follows(info, user)):
                     appending.add_to_running(self.files, link, info)

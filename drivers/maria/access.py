@@ -88,7 +88,6 @@ def admit(server: Server) -> None:
     before = driver.read(server.own(layout.ADMITTED), "")
     if before == description(server):
         return
-    reach.note_peers(server.own(layout.PEERS))
     if tls.provide(server):
         server.sql.run("FLUSH LOCAL SSL")
     grants = [*GRANTS, *[f"SELECT ON {UNLOGGED_SIGN}.*"] * server.has(layout.UNLOGGED)]

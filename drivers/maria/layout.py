@@ -31,7 +31,7 @@ OWN = ".failoverd"
 # Files in that directory.
 MANAGED = "managed"  # failoverd-mariadb.conf looks for it
 CONFINED = "confined"  # no server has been opened to all networks here; see listening.py
-PEERS = "peers"  # see reach.py
+ADDRESSES = "addresses"  # see reach.py
 PROCESS = "process"  # identifies the server that the driver has started last
 PROMOTED = "promoted"  # identifies the server that may have been made writable
 WAITING = "waiting"  # the node for which the primary waits

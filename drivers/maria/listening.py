@@ -1,10 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """Where the server listens, and who may connect there: see reach.py."""
 
-import driver
 import reach
 from driver import Failure, param
 from maria import layout
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from maria.server import Server
 
 EVERYWHERE = "*"
 
@@ -18,35 +21,33 @@ def configured(server: layout.Layout) -> str:
     return server.settings().get("bind_address") or EVERYWHERE
 
 
-def addresses(value: str) -> list[str]:
-    if value == EVERYWHERE:
-        return [reach.ANY4, reach.ANY6]
-    return [address for name in value.split(",") if name for address in reach.resolve(name)]
-
-
 def is_left_open(server: layout.Layout) -> bool:
     """Release 0.10.0 listened everywhere, so its servers may have clients at any address."""
     return server.is_from_older_release() and not param("listen")
 
 
-def plan(server: layout.Layout) -> tuple[str, list[tuple[str, int]]]:
-    """The value of bind_address, and the places at which only the nodes may connect."""
-    if is_left_open(server) or param("listen") == EVERYWHERE:
-        return EVERYWHERE, []
-    before = configured(server)
-    for_clients = reach.missing(bound := addresses(before), driver.role_addresses())
-    for_nodes = reach.missing(bound + addresses(",".join(for_clients)), reach.own_addresses())
-    guarded = [(address, server.port()) for address in for_nodes]
-    if server.settings().get("extra_port", "0") in ("", "0"):
-        guarded.append((reach.ANYWHERE, server.extra_port()))
-    else:
-        guarded += [(address, server.extra_port()) for address in for_clients + for_nodes]
-    return ",".join(filter(None, [before, *for_clients, *for_nodes])), guarded
+def is_open(server: layout.Layout) -> bool:
+    """Whether both ports are open at all addresses, for which the server needs no library."""
+    return is_left_open(server) or param("listen") == EVERYWHERE
+
+
+def bind_address(server: layout.Layout) -> str:
+    """The library adds places only to a port that the server has opened somewhere."""
+    return EVERYWHERE if is_open(server) else configured(server) or reach.own_addresses()[0]
+
+
+def variables(server: layout.Layout) -> dict[str, str]:
+    """The environment of the library."""
+    port, extra = server.port(), server.extra_port()
+    has_own_extra = server.settings().get("extra_port", "0") not in ("", "0")
+    guarded = [extra] * (not has_own_extra) if configured(server) else [port, extra]
+    ports = {reach.FOR_CLIENTS: [port], reach.FOR_NODES: [extra], reach.GUARDED: guarded}
+    return reach.variables(server.own(layout.ADDRESSES), ports)
 
 
 def check(server: layout.Layout) -> bool:
     """Whether the library has to be preloaded. Raises Failure if the server cannot load it."""
-    if not plan(server)[1]:
+    if is_open(server):
         return False
     if not reach.can_preload(reach.library(), *layout.version_command()):
         raise Failure(
@@ -56,12 +57,16 @@ def check(server: layout.Layout) -> bool:
     return True
 
 
+def renew(server: "Server") -> None:
+    reach.renew(server.own(layout.ADDRESSES), lambda: server.connect().close())
+
+
 def warning(server: layout.Layout, bound: str) -> "str | None":
     """`bound` is the bind_address of the running server."""
     if not is_left_open(server):
         if bound == EVERYWHERE != configured(server):
             return "it is open to all networks: run `failoverd restart ROLE --all-copies`"
-        return reach.restart_advice(addresses(bound))
+        return reach.trouble(server.own(layout.ADDRESSES))
     if (before := configured(server)) != EVERYWHERE:
         closed = before or "127.0.0.1"
         return f"open to all networks: add `param.listen = {closed}`, or `= *` to keep that"

@@ -205,7 +205,7 @@ class Server(layout.Layout):
 
         settings = {
             **self.required(),
-            "bind_address": listening.plan(self)[0],
+            "bind_address": listening.bind_address(self),
             **tls.provide(self),
             **canary.renew(self),
             "server_id": str(int.from_bytes(os.urandom(4), sys.byteorder) | 1 << 16),
@@ -229,7 +229,7 @@ class Server(layout.Layout):
         variables = {commits.UNLOGGED_VARIABLE: self.file(layout.UNLOGGED)}
         if listening.check(self):
             libraries.append(reach.library())
-            variables.update(reach.variables(listening.plan(self)[1], self.own(layout.PEERS)))
+            variables.update(listening.variables(self))
         theirs = os.environ.get("LD_PRELOAD", "").split()
         return {**variables, "LD_PRELOAD": " ".join(libraries + theirs)}
 

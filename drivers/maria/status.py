@@ -178,11 +178,12 @@ def of_replica(server: "Server") -> "Facts":
 
 def keep_up(server: "Server", facts: "Facts") -> "Facts":
     """Applies a new secret, which no other verb does. Returns status keys for any problem."""
-    from maria import access, donor, events
+    from maria import access, donor, events, listening
 
     if not access.has_credentials(server):
         return {}
     try:
+        listening.renew(server)
         access.keep_up(server)
         if facts["state"] == "primary":
             donor.keep_up(server)

@@ -4,6 +4,7 @@
 import os
 
 import driver
+import reach
 from driver import Failure, param
 from postgres import layout
 
@@ -54,16 +55,6 @@ def overruling_option(_: "Server") -> "str | None":
     return f"remove {names[0]} from param.options: the driver sets it" if names else None
 
 
-def addresses() -> str:
-    """Returns the list of addresses for the library: see drivers/shim/sockets.c."""
-    if param("listen"):
-        return ""
-    nodes, for_clients = driver.nodes(), driver.role_addresses()
-    own = [each for each in nodes.get(driver.variable("NODE"), []) if each not in for_clients]
-    uses = {"c": for_clients, "n": own, "p": [each for some in nodes.values() for each in some]}
-    return "".join(f"{use}{address}\n" for use in uses for address in uses[use])
-
-
 def prepare(server: "Server", variables: dict[str, str], is_private: bool) -> None:
     """Adds to the environment of a server what makes it load the library. A private server gets no
     further addresses."""
@@ -71,7 +62,8 @@ def prepare(server: "Server", variables: dict[str, str], is_private: bool) -> No
         raise Failure(problem)
     if not is_wanted():
         return
-    driver.write(server.beside(ADDRESSES), "" if is_private else addresses())
+    is_confined = is_private or param("listen")
+    driver.write(server.beside(ADDRESSES), "" if is_confined else reach.addresses())
     variables["LD_PRELOAD"] = ":".join(filter(None, [variables.get("LD_PRELOAD"), LIBRARY]))
     variables["FAILOVERD_SHIM"] = server.beside()
     if allows_async_commits():
@@ -92,13 +84,12 @@ def verify(server: "Server", lock: list[str]) -> None:
 
 
 def renew_addresses(server: "Server") -> None:
-    """Tells a running server of a change of the nodes or of the role's addresses."""
-    if is_loaded(server) and driver.write(server.beside(ADDRESSES), addresses()):
-        server.connect()  # the library reads the file after each connection
+    if is_loaded(server) and not param("listen"):
+        reach.renew(server.beside(ADDRESSES), server.connect)
 
 
 def warning(server: "Server") -> "str | None":
     if is_loaded(server):
-        return None
+        return reach.trouble(server.beside(ADDRESSES))
     restart = f"run failoverd restart {driver.variable('ROLE')} --all-copies"
     return f"a cancelled commit can be lost: {restart if is_wanted() else 'remove param.shim'}"

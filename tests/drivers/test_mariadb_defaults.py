@@ -219,7 +219,23 @@ def test_a_seed_opens_the_server_only_at_the_role_and_to_the_nodes(isolated, mak
     alpha.status()
     assert answers(alpha.address, stranger) and not answers(alpha.address, beta.address)
     alpha.variables["ROLE_ADDRESSES"] = near(alpha, 101)
-    assert warns(alpha, "restart", near(alpha, 101))
+    alpha.status()
+    assert answers(near(alpha, 101), stranger) and not answers(role, stranger)
+
+
+@pytest.mark.parametrize("setting", ["", "skip_networking"])
+def test_the_first_address_of_a_running_role_is_served_at_once(isolated, make, template, setting):
+    node = private(make, template, "alpha")
+    node.configure(setting)
+    role, stranger = near(node, 100), near(node, 99)
+    node.seed()
+    processes = node.processes()
+    node.variables["ROLE_ADDRESSES"] = role
+    assert is_quiet(node) and answers(role, stranger) and set(processes) == set(node.processes())
+    assert not answers(near(node, 50), stranger) and not answers(node.address, stranger)
+    assert not answers(role, stranger, PORT + 1) and not answers(node.address, stranger, PORT + 1)
+    assert answers(node.address, node.address, PORT + 1)
+    assert node.run("stop")["state"] == "stopped"
 
 
 def test_a_server_that_cannot_be_guarded_is_not_opened(make, template):

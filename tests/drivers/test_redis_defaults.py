@@ -4,6 +4,7 @@
 import contextlib
 import shutil
 import socket
+import subprocess
 
 import pytest
 from loopback import ID, give
@@ -183,10 +184,27 @@ def test_a_seed_opens_the_server_only_at_the_role_and_to_the_nodes(make, product
     beta.join(alpha)
     assert not answers(alpha.address, stranger) and not answers(beta.address, stranger)
     assert answers(alpha.local, stranger) and answers(role, stranger)
-    assert absent in alpha.ask("config", "get", "bind")
+    assert f"{absent}:{PORT}" in subprocess.check_output(["ss", "-ltn"], text=True)
     alpha.variables["NODES"] = f"alpha={alpha.address} beta={stranger}"
     alpha.status()
     assert answers(alpha.address, stranger) and not answers(alpha.address, beta.address)
+
+
+@pytest.mark.parametrize("product", PROGRAMS)
+def test_an_address_that_is_added_to_a_running_role_is_served_at_once(make, product):
+    alpha = make("alpha", PACKAGED, product)
+    first, second, stranger = (near(alpha, last) for last in (100, 101, 99))
+    alpha.seed()
+    run = fact(alpha, "run_id")
+    assert "detail" not in alpha.run("status", ROLE_ADDRESSES=first) and answers(first, stranger)
+    assert not answers(second, stranger) and not answers(alpha.address, stranger)
+    alpha.variables["ROLE_ADDRESSES"] = second
+    with socket.create_server((second, PORT)):
+        assert f"{second} port {PORT} cannot be used" in alpha.status()["detail"]
+    assert "detail" not in alpha.status()
+    assert answers(second, stranger) and not answers(first, stranger)
+    alpha.ask("config", "set", "bind", f"{alpha.local} {first}")
+    assert fact(alpha, "run_id") == run and answers(first, stranger) and answers(second, stranger)
 
 
 def test_a_server_of_the_last_release_keeps_its_clients(make):
