@@ -319,8 +319,9 @@ static int64_t allowance(const struct world *world, const struct loss *loss, uin
 {
 	/* The promise that begins when a fenced owner returns has the role's own release, too. */
 	const int64_t fenced = fencing_wait(world, loss);
+	const bool promises_again = fenced > 0 && loss->back_at != INT64_MAX;
 	const int64_t waits[DELAYS] = {
-	    [DELAY_FENCING] = fenced > 0 ? fenced + loss->longer[role] : 0,
+	    [DELAY_FENCING] = fenced + (promises_again ? loss->longer[role] : 0),
 	    [DELAY_CHANGE] = change_wait(world, loss),
 	    [DELAY_DISARM] = loss->disarm,
 	    [DELAY_PASSIVE] = passive_wait(world, loss, role),
