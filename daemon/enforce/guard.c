@@ -14,9 +14,7 @@
 #include <stdio.h>
 #include <uv.h>
 
-#include "daemon/enforce/escalation.h"
-#include "daemon/enforce/lease_expiry.h"
-#include "daemon/enforce/validate.h"
+#include "daemon/enforce/enforcer.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/fallback.h"
 #include "daemon/platform/platform.h"
@@ -44,14 +42,10 @@ enum {
 };
 
 struct guard {
-	struct shared_memory *memory;
-	struct network *network;
-	struct guard_host *host;
+	struct enforcer enforcer;
+	struct shared_memory *memory; /* the enforcer's, as is the log */
 	struct log *log;
-	/* NULL if the guard can kill no more than the worker's account can */
-	struct permits *permits;
-	bool has_refused;           /* a refusal to kill something has been logged */
-	struct instant quiet_until; /* no further failure to release is logged before this time */
+	struct guard_host *host;
 	char *const *argv, *const *reload_argv;
 	bool owes_reload;   /* a reload was requested, and waits until a worker is ready */
 	bool is_running;    /* a worker process exists */
@@ -81,7 +75,6 @@ struct guard {
 	struct instant overdue_at;
 	struct instant manager_at; /* next keep-alive to the service manager */
 	struct instant deputy_at;  /* no deputy is appointed before this time */
-	struct last_resort last_resort;
 };
 
 /* --- the deputy */
@@ -500,37 +493,13 @@ static struct instant next_wake(const struct guard *guard, struct instant due_at
 	return guard->is_running ? instant_earlier(next, guard->check_at) : next;
 }
 
-static bool may_kill(void *context, const struct ledger_entry *entry)
-{
-	struct guard *guard = context;
-	if (guard->permits == NULL ||
-	    validate_by_permits(guard->permits, (enum ledger_kind)entry->kind, &entry->child))
-		return true;
-	if (!guard->has_refused)
-		log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR,
-		          "guard: resource %s: not killing the process recorded for the resource, "
-		          "because the daemon did not start that process",
-		          entry->resource);
-	guard->has_refused = true;
-	return false;
-}
-
-static struct instant enforce(struct guard *guard, struct instant now, bool everything)
-{
-	const struct enforce_filter filter = {may_kill, guard, &guard->quiet_until};
-	return guard_enforce_some(guard->memory, guard->network, now, everything, &filter,
-	                          guard->log);
-}
-
 /* Enforces the leases that have expired at `now`, and returns when to check again. */
 static struct instant enforce_at(struct guard *guard, struct instant now)
 {
-	const struct instant next = enforce(guard, now, guard->is_releasing_all);
+	const struct instant next =
+	    enforcer_release(&guard->enforcer, now, guard->is_releasing_all);
 	check_stops(guard, now);
-	if (!atomic_load(&guard->memory->escalates))
-		return next;
-	return instant_earlier(
-	    next, last_resort_update(&guard->last_resort, guard->memory, platform_now()));
+	return instant_earlier(next, enforcer_escalate(&guard->enforcer));
 }
 
 static struct instant enforce_leases(void *context)
@@ -579,7 +548,7 @@ static void release_all(struct guard *guard)
 	struct instant next = INSTANT_PAST;
 	unsigned wake = 0;
 	while (instant_before(next, INSTANT_NEVER) && (wake & WAKE_ASKED_TO_END) == 0) {
-		next = enforce(guard, platform_now(), true);
+		next = enforcer_release(&guard->enforcer, platform_now(), true);
 		if (instant_before(next, INSTANT_NEVER))
 			wake = guard_host_wait(guard->host, next, &end);
 	}
@@ -590,21 +559,16 @@ static enum code open_guard(struct guard *guard, const struct guard_settings *se
 {
 	char lacking[LACKING_BYTES];
 	bool fresh = false;
-	enum code code = shared_memory_open(&guard->memory, settings->run_dir, &fresh, error);
-	if (code == CODE_OK && permits_are_protected())
-		code = permits_open(&guard->permits, settings->run_dir, error);
-	if (code == CODE_OK)
-		code = reboot_reason_path(guard->last_resort.path, settings->state_dir, error);
-	if (code == CODE_OK)
-		code = network_open_unsubscribed(&guard->network, error);
+	struct enforcer *enforcer = &guard->enforcer;
+	enum code code = shared_memory_open(&enforcer->memory, settings->run_dir, &fresh, error);
 	if (code == CODE_OK)
 		code = guard_host_open(&guard->host, lacking, sizeof lacking, error);
-	/* Only now are the signals blocked, which the log's thread must not receive. */
 	if (code == CODE_OK)
-		code = log_open_for_guard(&guard->log, error);
+		code = enforcer_open(enforcer, settings->run_dir, settings->state_dir, error);
 	if (code != CODE_OK)
 		return error_wrap(error, "guard");
-	guard->last_resort.log = guard->log;
+	guard->memory = enforcer->memory;
+	guard->log = enforcer->log;
 	if (lacking[0] != '\0')
 		log_event(guard->log, EVENT_ID_GUARD, LEVEL_WARNING, "guard: %s", lacking);
 	/* With something up here, a worker that fails to start counts as a crash, not as a
@@ -621,7 +585,6 @@ static enum code open_guard(struct guard *guard, const struct guard_settings *se
 static void catch_up(struct guard *guard)
 {
 	struct shared_memory *memory = guard->memory;
-	const struct enforce_filter filter = {may_kill, guard, &guard->quiet_until};
 	const struct worker_id last = {atomic_load(&memory->worker_pid),
 	                               atomic_load(&memory->worker_started)};
 	if (last.pid == 0 || !ledger_is_used(memory) || guard_host_worker_lives(&last))
@@ -630,7 +593,7 @@ static void catch_up(struct guard *guard)
 	          "guard: the previous daemon ended without releasing its roles, and no lease was "
 	          "renewed since; %s",
 	          GUARD_HOST_AFTERMATH);
-	guard_enforce_late(memory, guard->network, platform_now(), &filter, guard->log);
+	enforcer_catch_up(&guard->enforcer);
 }
 
 /* Takes the permit that lets addresses through the fallback filter. Expired addresses are removed
@@ -638,7 +601,8 @@ static void catch_up(struct guard *guard)
  * which holds the only other permit. */
 static struct filter *permit_addresses(struct guard *guard, const char *run_dir)
 {
-	const struct instant now = platform_now(), next = enforce(guard, now, false);
+	const struct instant now = platform_now(),
+			     next = enforcer_release(&guard->enforcer, now, false);
 	const struct span wait = span_ms(ledger_is_used(guard->memory) ? PERMIT_WAIT_MS : 0);
 	return fallback_permit(run_dir, instant_earlier(next, instant_plus(now, wait)));
 }
@@ -675,15 +639,12 @@ enum code guard_run(const struct guard_settings *settings, int *status, struct e
 	/* No process will be left to enforce the lease ends. */
 	if (code == CODE_OK) {
 		release_all(&guard);
-		last_resort_leave(&guard.last_resort, guard.memory);
+		last_resort_leave(&guard.enforcer.last_resort, guard.memory);
 	}
 	if (permit != NULL)
 		remove_filter(&guard, permit, settings->run_dir);
-	log_close(guard.log);
+	enforcer_close(&guard.enforcer);
 	guard_host_close(guard.host);
-	permits_close(guard.permits);
-	network_close(guard.network);
-	shared_memory_close(guard.memory);
 	return code;
 }
 
