@@ -30,6 +30,7 @@ running_sources = files(
   'control/verdict_text.c',
   'control/watch.c',
   'enforce/address_lifetime.c',
+  'enforce/deputy.c',
   'enforce/enforcer.c',
   'enforce/escalation.c',
   'enforce/gatekeeper.c',

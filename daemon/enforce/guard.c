@@ -4,9 +4,8 @@
  * guard only queues its log lines, because the log may be on a disk that has stalled.
  *
  * No single kill may end the daemon, since nothing would then stop its resources. A ready worker
- * starts a new guard if this one dies. At all other times a deputy or the service manager does so.
- * The deputy is appointed before a healthy worker is killed or is allowed to exit for a
- * replacement, and is dismissed only when the next worker is ready.
+ * starts a new guard if this one dies. At all other times the deputy (deputy.h) or the service
+ * manager does so. So a deputy is appointed before a worker is killed or is allowed to exit.
  */
 #include "daemon/enforce/guard.h"
 
@@ -86,26 +85,21 @@ static void appoint_deputy(struct guard *guard)
 	const struct guard_duty duty = {enforce_leases, guard};
 	const struct instant now = platform_now();
 	struct error error;
-	if (guard_host_has_successor(guard->host) || !instant_reached(now, guard->deputy_at))
+	if (guard_host_has_deputy(guard->host) || !instant_reached(now, guard->deputy_at))
 		return;
 	guard->deputy_at = instant_plus(now, span_ms(DEPUTY_AGAIN_MS));
 	if (guard_host_appoint(guard->host, guard->argv, &duty, &error) != CODE_OK)
 		log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR,
-		          "%s; nothing restarts the daemon if its guard dies now", error.text);
+		          "%s; until a deputy runs, nothing releases the roles of this host if the "
+		          "guard and the worker both fail",
+		          error.text);
 }
 
-/* Keeps a deputy while no worker would outlast the guard. A cleanup worker counts, because it stops
- * everything. The first start of a daemon has nothing to lose yet. */
+/* The first start of a daemon has nothing to lose yet. */
 static void keep_deputy(struct guard *guard)
 {
-	const bool stays = guard->task == WORKER_RUNS && guard->is_ready && !guard->is_replacing &&
-	                   !guard->is_killed;
-	if (guard->is_running && (stays || guard->task == WORKER_CLEANS_UP)) {
-		guard_host_dismiss(guard->host);
-		guard->deputy_at = INSTANT_PAST;
-	} else if (guard->has_worked || guard->has_orphan) {
+	if (guard->has_worked || guard->has_orphan)
 		appoint_deputy(guard);
-	}
 }
 
 static void kill_worker(struct guard *guard)
@@ -502,9 +496,12 @@ static struct instant enforce_at(struct guard *guard, struct instant now)
 	return instant_earlier(next, enforcer_escalate(&guard->enforcer));
 }
 
+/* The announcement shows the deputy that the guard is not frozen. */
 static struct instant enforce_leases(void *context)
 {
-	return enforce_at(context, platform_now());
+	struct guard *guard = context;
+	const struct instant now = platform_now();
+	return shared_memory_guard_sleeps(guard->memory, now, enforce_at(guard, now));
 }
 
 /* Runs one iteration of the guard's loop. Returns true if the guard should exit. */
@@ -549,6 +546,7 @@ static void release_all(struct guard *guard)
 	unsigned wake = 0;
 	while (instant_before(next, INSTANT_NEVER) && (wake & WAKE_ASKED_TO_END) == 0) {
 		next = enforcer_release(&guard->enforcer, platform_now(), true);
+		atomic_store(&guard->memory->guard_recheck_at, next.ns);
 		if (instant_before(next, INSTANT_NEVER))
 			wake = guard_host_wait(guard->host, next, &end);
 	}

@@ -262,7 +262,11 @@ bool shared_memory_set_lease(struct shared_memory *memory, uint64_t id, struct i
 	atomic_store(&role->id, id);
 	/* Read the guard's wake-up time after storing the lease. The guard stores that time and
 	 * then reads the lease ends, so at least one process sees the other's write. */
-	return end.ns > INSTANT_PAST.ns && end.ns < atomic_load(&memory->guard_recheck_at);
+	if (end.ns <= INSTANT_PAST.ns || end.ns >= atomic_load(&memory->guard_recheck_at))
+		return false;
+	/* The deputy expects the guard by then, even if the guard misses this call to wake up. */
+	atomic_store(&memory->guard_recheck_at, end.ns);
+	return true;
 }
 
 static const struct ledger_role *find_role(const struct shared_memory *memory, uint64_t id)
@@ -445,6 +449,16 @@ bool ledger_is_used(const struct shared_memory *memory)
 {
 	for (size_t i = 0; i < LEDGER_ENTRIES; i++)
 		if (atomic_load(&memory->entries[i].state) == LEDGER_UP)
+			return true;
+	return false;
+}
+
+bool ledger_has_expired(const struct shared_memory *memory, struct instant now)
+{
+	struct ledger_entry entry;
+	for (size_t i = 0; i < LEDGER_ENTRIES; i++)
+		if (ledger_read(memory, i, &entry) &&
+		    instant_reached(now, shared_memory_end(memory, entry.role, LEDGER_ADDRESS)))
 			return true;
 	return false;
 }

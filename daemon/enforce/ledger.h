@@ -110,6 +110,7 @@ struct shared_memory {
 	_Atomic uint8_t escalates;       /* for what the host is rebooted; see ESCALATES_ALWAYS */
 	_Atomic uint8_t worker_task;     /* enum worker_task */
 	_Atomic bool has_armed_watchdog; /* the next worker has to feed the device, or disarm it */
+	_Atomic uint32_t lease_ms;       /* the length of a lease; 0 if unknown */
 	/* when the guard wakes up at the latest, in ns of the lease clock */
 	_Atomic int64_t guard_recheck_at;
 	_Atomic uint32_t failed_starts; /* consecutive guards whose first worker refused to run */
@@ -189,6 +190,8 @@ bool ledger_read_released(const struct shared_memory *memory, size_t i, struct l
 void ledger_revive(struct shared_memory *memory, size_t i);
 /* Returns whether the ledger lists anything that may be up. */
 bool ledger_is_used(const struct shared_memory *memory);
+/* Returns whether the ledger lists anything that may be up although its lease has expired. */
+bool ledger_has_expired(const struct shared_memory *memory, struct instant now);
 /* Returns whether the ledger lists anything that may be up and that only its stop command stops. */
 bool ledger_has_scripts(const struct shared_memory *memory);
 /* Returns whether the script, agent or service of this name is listed with needs_reset. */

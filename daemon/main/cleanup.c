@@ -165,6 +165,8 @@ static enum code end_worker(struct cleanup *cleanup, struct error *error)
 	char line[96];
 	if (memory == NULL || atomic_load(&memory->worker_pid) == 0)
 		return CODE_OK;
+	/* This dismisses the deputy, which would start a daemon once the worker is gone. */
+	atomic_store(&memory->guard_pid, 0);
 	struct log *log = NULL;
 	(void)log_open_for_guard(&log, NULL);
 	const struct worker_id worker = validate_worker(cleanup->options->run_dir, memory, log);

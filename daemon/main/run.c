@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <uv.h>
 
+#include "daemon/enforce/deputy.h"
 #include "daemon/enforce/guard.h"
 #include "daemon/enforce/validate.h"
 #include "daemon/io/file.h"
@@ -227,33 +228,16 @@ static bool is_to_clean_up(const struct options *options)
 	return is_so;
 }
 
-/* Returns whether a deputy has anything to continue. A guard of an earlier version, which a reload
- * can bring back, exits after a shutdown without dismissing the deputy. */
-static bool is_unfinished(const struct options *options)
-{
-	struct shared_memory *memory = NULL;
-	struct kept *kept = malloc(sizeof *kept);
-	const bool is_shut_down =
-	    shared_memory_find(&memory, options->run_dir, &(struct error){0}) != CODE_OK ||
-	    (!ledger_is_used(memory) &&
-	     (kept == NULL || !shared_memory_kept(memory, kept) || kept->leaving));
-
-	free(kept);
-	shared_memory_close(memory);
-	return !is_shut_down;
-}
-
-/* Blocks while this process is the deputy of a living guard. Returns false if it is to exit. */
+/* Blocks while this process is a deputy. Returns false if it is to exit. */
 static bool await_turn(const struct options *options, char *const argv[])
 {
-	if (!guard_host_outlive_guard())
+	struct guard_watch *watch = guard_watch_open();
+
+	if (watch == NULL)
 		return true;
-	if (!is_unfinished(options))
+	if (!deputy_run(watch, options->run_dir, options->state_dir))
 		return false;
-	(void)fputs("failoverd: run: the guard process died between two workers: starting a new "
-	            "guard\n",
-	            stderr);
-	guard_host_succeed(argv);
+	guard_watch_succeed(watch, argv);
 	return true;
 }
 

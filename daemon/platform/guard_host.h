@@ -93,22 +93,16 @@ enum code guard_host_renew(struct guard_host *host, char *const argv[], struct e
 bool guard_host_has_inherited_sockets(void);
 
 /*
- * The deputy is a process of this very program that only waits for the guard to die, and then takes
- * its place with `argv`. It outlasts guard_host_renew, and is dismissed by guard_host_close.
+ * The deputy (deputy.h) is a process of this very program, which finds its guard with
+ * guard_watch_open. It outlasts guard_host_renew, and is dismissed by guard_host_close.
  */
 
-/* Returns whether a deputy or a service manager would start the next guard. */
-bool guard_host_has_successor(const struct guard_host *host);
-/* Starts a deputy. May wait for the disk, and runs `duty` meanwhile, as guard_host_spawn does. */
+/* Returns whether a deputy is alive that this program has appointed. */
+bool guard_host_has_deputy(const struct guard_host *host);
+/* Starts a deputy with `argv`, and dismisses any earlier one. May wait for the disk, and runs
+ * `duty` meanwhile, as guard_host_spawn does. */
 enum code guard_host_appoint(struct guard_host *host, char *const argv[],
                              const struct guard_duty *duty, struct error *error);
-void guard_host_dismiss(struct guard_host *host); /* does nothing without a deputy */
-/* Returns false at once if this process is no deputy. Otherwise blocks until the guard is dead.
- * Call this before guard_channel_open. */
-bool guard_host_outlive_guard(void);
-/* Turns a deputy into an ordinary `failoverd run`. If that takes a new program image, this does not
- * return. */
-void guard_host_succeed(char *const argv[]);
 
 enum manager_word {
 	MANAGER_READY,     /* the daemon is ready */

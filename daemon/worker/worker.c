@@ -65,6 +65,7 @@ static const struct kept *find_kept(struct daemon *daemon)
 		return NULL;
 	shared_memory_claim(layers->memory, (struct memory_owner){setup->name_hash,
 	                                                          setup->members[setup->self].id});
+	atomic_store(&layers->memory->lease_ms, (uint32_t)(setup->timing.lease.ns / span_ms(1).ns));
 	if (!shared_memory_kept(layers->memory, &layers->kept))
 		return NULL;
 	broken = kept_check(&layers->kept, platform_now());

@@ -8,6 +8,7 @@ of roles or of other members.
 import contextlib
 import json
 import os
+import re
 import signal
 import subprocess
 import time
@@ -17,6 +18,8 @@ from .host import WAIT, LabError, boottime
 
 #: In the environment of every worker.
 WORKER_MARK = b"\0FAILOVERD_GUARD="
+#: The second form is that of Windows.
+DEPUTY_MARK = re.compile(rb"FAILOVERD_DEPUTY_OF=|FAILOVERD_GUARD=[^\0]* deputy")
 #: The longest wait for a daemon to become idle, in seconds. A flooded daemon may never be idle.
 IDLE_WAIT = 1
 
@@ -81,7 +84,7 @@ class Daemon:
 
     def processes(self):
         """(guard, worker), each None when there is none."""
-        own = sorted(self._own())
+        own = sorted(pid for pid in self._own() if not is_deputy(pid))
         marked = {pid for pid in own if WORKER_MARK in b"\0" + read(f"/proc/{pid}/environ")}
         # A child that has not become another program yet looks like its parent.
         workers = [pid for pid in own if pid in marked and parent_of(pid) not in marked]
@@ -90,7 +93,8 @@ class Daemon:
         return next(iter(guards), None), next(iter(workers), None)
 
     def _own(self):
-        """Guards, workers and their children that have not become another program; oldest first."""
+        """Guards, deputies, workers, and their children that have not become another program;
+        oldest first."""
         return sorted(filter(self._is_ours, self.host.pids()), key=start_of)
 
     def _is_ours(self, pid):
@@ -104,6 +108,10 @@ class Daemon:
     @property
     def worker(self):
         return self.processes()[1]
+
+    @property
+    def deputy(self):
+        return next(filter(is_deputy, self._own()), None)
 
     @property
     def pid(self):
@@ -126,9 +134,9 @@ class Daemon:
         return self.news.wait_for(find, timeout, f"{self.name}: guard and worker run")
 
     def with_starter(self):
-        """Guard, worker and, unless an earlier version runs, the starter."""
+        """Guard, worker and, unless an earlier version runs, the starter and the deputy."""
         guard, worker = self.wait_both()
-        return tuple(filter(None, (guard, worker, starter_of(worker))))
+        return tuple(filter(None, (guard, worker, starter_of(worker), self.deputy)))
 
     def recall(self):
         """What their common memory says: {"guard_pid", "worker_pid", "roles": [...]}; process ids
@@ -156,7 +164,7 @@ class Daemon:
         return self._send(number, self.guard)
 
     def kill_both(self):
-        """At once: neither can do anything about the other's end."""
+        """Kills guard, worker and deputy at once, so that none can replace another."""
         self.is_expected_to_end = self.program.is_expected_to_end = True
         self.deaths_caused += 1
         moment = self.stop_both()
@@ -178,8 +186,8 @@ class Daemon:
         return self._send(signal.SIGCONT, self.worker)
 
     def stop_both(self):
-        """The guard first: it would notice the worker's end, but the worker could not help it.
-        Either may have started the other's successor since the last look."""
+        """Stops guard, worker and deputy. The guard comes first: it would notice the worker's end,
+        but the worker could not help it. Each may have started a successor since the last look."""
         stopped = self.all()
         moment = self._send(signal.SIGSTOP, *stopped)
         while missed := [pid for pid in self._own() if pid not in stopped]:
@@ -248,6 +256,10 @@ class Daemon:
         losses = with_any("the guard process, which supervises the daemon, has died")
         if len(losses) > self.guard_deaths_caused:
             yield f"a guard of {self.name} ended by itself: {losses[-1]}"
+
+
+def is_deputy(pid):
+    return DEPUTY_MARK.search(read(f"/proc/{pid}/environ")) is not None
 
 
 def starter_of(worker):

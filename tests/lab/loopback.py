@@ -107,26 +107,32 @@ class Member(base.Member):
         self.seen = status
         return copy.deepcopy(status.json)
 
-    @property
-    def worker(self):
-        """Process id of the guard's child; 0 when there is none."""
+    def _child(self, title):
         pid = self.process.pid
         children = pathlib.Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
         return next(
-            (
-                int(child)
-                for child in children
-                if read(f"/proc/{child}/cmdline").startswith(b"failoverd\0run\0")
-            ),
+            (int(child) for child in children if read(f"/proc/{child}/cmdline").startswith(title)),
             0,
         )
 
+    @property
+    def worker(self):
+        """Process id of the guard's child; 0 when there is none."""
+        return self._child(b"failoverd\0run\0")
+
+    @property
+    def deputy(self):
+        """Its process id, which a guard with a ready worker has or gets."""
+        return until(lambda: self._child(b"failoverd: deputy\0"), "there is a deputy")
+
     def kill(self):
-        """Guard and worker at once; the worker must not find the time to start another guard."""
-        worker = self.worker
-        os.kill(worker, signal.SIGSTOP)
+        """Kills guard, worker and deputy at once, so that none can replace another."""
+        others = self.worker, self.deputy
+        for pid in others:
+            os.kill(pid, signal.SIGSTOP)
         self.process.kill()
-        os.kill(worker, signal.SIGKILL)
+        for pid in others:
+            os.kill(pid, signal.SIGKILL)
         self.process.wait(PATIENCE)
         self.process = None
 

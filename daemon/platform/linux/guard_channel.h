@@ -10,6 +10,8 @@
 #include <sys/socket.h>
 #include <sys/types.h>
 
+#include "proto/base/clock.h"
+
 /*
  * Sockets that outlive a worker. The guard has a copy of each, and passes them on to the next
  * worker, and to the program that the guard executes.
@@ -44,6 +46,8 @@ void kept_sockets_close(struct kept_sockets *sockets);
  * manager starts guards. */
 static const char GUARD_CHANNEL_NAME[] = "FAILOVERD_GUARD";
 static const char GUARD_MANAGED_NAME[] = "FAILOVERD_MANAGED";
+/* A deputy's environment has the second variable too, and the process id of its guard. */
+static const char GUARD_DEPUTY_OF_NAME[] = "FAILOVERD_DEPUTY_OF";
 /* A worker's environment also turns off glibc's thread cache, unless the administrator has set this
  * variable. The few hundred freed blocks that glibc caches for a thread are scattered over the heap
  * after each large reply, and malloc_trim(3) cannot return their pages: up to a tenth of a worker's
@@ -62,6 +66,11 @@ static const char GUARD_WORD_DROP = 'd';
 bool guard_channel_program(char path[PATH_MAX]);
 /* Unblocks all signals; call this between fork and exec. */
 void guard_channel_unblock_signals(void);
+
+/* Removes the variable from the environment. Returns its process id, or 0. */
+pid_t guard_host_inherit_pid(const char *name);
+/* Lets a timerfd of CLOCK_BOOTTIME expire at `until`, and discards an earlier expiry. */
+void guard_host_set_timer(int timer, struct instant until);
 
 /* Returns a socket for sd_notify(3) messages, which the caller closes, or -1 without a manager. */
 int guard_host_connect_manager(void);

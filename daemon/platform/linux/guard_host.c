@@ -182,33 +182,25 @@ enum {
 	/* The pause after an unexpected failure, so that the guard does not spin at real-time
 	 * priority. */
 	FAILED_PAUSE_NS = 5000000,
-	/* How often a deputy looks for its guard if the kernel has no pidfd. */
-	DEPUTY_POLL_MS = 20,
 	DEPUTY_WORDS_MAX = 16,
 	FDS_MAX = 1024,
 };
 
-/* Environment variables with a process id: the deputy's, for the program that the guard executes,
- * and the guard's, for the deputy. */
-static const char DEPUTY_NAME[] = "FAILOVERD_DEPUTY", DEPUTY_OF_NAME[] = "FAILOVERD_DEPUTY_OF";
+/* An environment variable with the deputy's process id, for the program that the guard executes. */
+static const char DEPUTY_NAME[] = "FAILOVERD_DEPUTY";
 
 struct guard_host {
 	int timer;
 	int signals;
-	int channel;  /* the guard's end of the channel; -1 without a worker */
-	pid_t worker; /* 0 if there is no worker */
-	pid_t deputy; /* 0 if there is no deputy */
+	int channel;              /* the guard's end of the channel; -1 without a worker */
+	pid_t worker;             /* 0 if there is no worker */
+	pid_t deputy;             /* 0 if there is no deputy */
+	bool is_deputy_inherited; /* the deputy runs the program from before a reload */
 	bool ready;
 	struct manager manager;
 	struct kept_sockets sockets; /* the sockets kept for workers */
 	char program[PATH_MAX];      /* the file this program was started from */
 };
-
-/* Sets the name of a process that would otherwise be named after the link /proc/self/exe. */
-static void name_process(void)
-{
-	(void)prctl(PR_SET_NAME, "failoverd", 0, 0, 0);
-}
 
 static void hand_on_pid(const char *name, pid_t pid)
 {
@@ -217,8 +209,7 @@ static void hand_on_pid(const char *name, pid_t pid)
 	(void)setenv(name, number, 1);
 }
 
-/* Removes the variable from the environment. Returns its process id, or 0. */
-static pid_t inherit_pid(const char *name)
+pid_t guard_host_inherit_pid(const char *name)
 {
 	const char *text = getenv(name);
 	const long pid = text == NULL ? 0 : strtol(text, NULL, 10);
@@ -229,7 +220,7 @@ static pid_t inherit_pid(const char *name)
 /* Only a child can be this guard's deputy; the variable may come from any ancestor. */
 static pid_t inherit_deputy(void)
 {
-	const pid_t pid = inherit_pid(DEPUTY_NAME);
+	const pid_t pid = guard_host_inherit_pid(DEPUTY_NAME);
 	siginfo_t info;
 	return pid != 0 && waitid(P_PID, (id_t)pid, &info, WEXITED | WNOHANG | WNOWAIT) == 0 ? pid
 	                                                                                     : 0;
@@ -260,13 +251,15 @@ enum code guard_host_open(struct guard_host **host, char *lacking, size_t size, 
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	made->channel = -1;
 	made->deputy = inherit_deputy();
+	made->is_deputy_inherited = true;
 	kept_sockets_inherit(&made->sockets);
 	enum code code = open_descriptors(made, error);
 	if (code != CODE_OK) {
 		guard_host_close(made);
 		return code;
 	}
-	name_process();
+	/* The process would otherwise be named after the link /proc/self/exe. */
+	(void)prctl(PR_SET_NAME, "failoverd", 0, 0, 0);
 	harden(lacking, size);
 	if (prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) != 0)
 		harden_lack(lacking, size, "the guard cannot adopt orphaned processes");
@@ -274,11 +267,18 @@ enum code guard_host_open(struct guard_host **host, char *lacking, size_t size, 
 	return CODE_OK;
 }
 
+static void dismiss_deputy(struct guard_host *host)
+{
+	if (host->deputy > 0)
+		(void)kill(host->deputy, SIGKILL);
+	host->deputy = 0;
+}
+
 void guard_host_close(struct guard_host *host)
 {
 	if (host == NULL)
 		return;
-	guard_host_dismiss(host);
+	dismiss_deputy(host);
 	close(host->timer);
 	close(host->signals);
 	if (host->channel >= 0)
@@ -301,17 +301,23 @@ static void wait_for_go(int channel)
 		_exit(EXIT_NOT_RUN);
 }
 
+/* Sets the environment that the worker and the deputy share. */
+static void prepare_environment(const struct guard_host *host)
+{
+	manager_hide();
+	if (manager_is_there(&host->manager))
+		(void)setenv(GUARD_MANAGED_NAME, "1", 1);
+}
+
 static void become_worker(const struct guard_host *host, int channel, char *const argv[])
 {
 	char number[16];
 	guard_channel_unblock_signals();
 	wait_for_go(channel);
-	manager_hide();
+	prepare_environment(host);
 	kept_sockets_hand_on(&host->sockets);
 	(void)snprintf(number, sizeof number, "%d", channel);
 	(void)setenv(GUARD_CHANNEL_NAME, number, 1);
-	if (manager_is_there(&host->manager))
-		(void)setenv(GUARD_MANAGED_NAME, "1", 1);
 	if (getenv(GUARD_TUNABLES_NAME) == NULL)
 		(void)setenv(GUARD_TUNABLES_NAME, GUARD_TUNABLES, 1);
 	/* Execute the running binary, not the installed file, which after an upgrade differs from
@@ -376,14 +382,14 @@ void guard_host_let_go(struct guard_host *host)
 		guard_host_go(host);
 }
 
-bool guard_host_has_successor(const struct guard_host *host)
+bool guard_host_has_deputy(const struct guard_host *host)
 {
-	return host->deputy != 0 || manager_is_there(&host->manager);
+	return host->deputy != 0 && !host->is_deputy_inherited;
 }
 
-/* The guard's signals stay blocked, so one that is sent to the whole process group reaches the next
- * guard. */
-_Noreturn static void become_deputy(pid_t guard, char *const argv[])
+/* The deputy has a session of its own, so that a signal to the guard's process group, such as that
+ * of Ctrl+Z, does not reach it. */
+_Noreturn static void become_deputy(const struct guard_host *host, pid_t guard, char *const argv[])
 {
 	char title[] = "failoverd: deputy"; /* so that ps(1) does not show two guards */
 	char *words[DEPUTY_WORDS_MAX + 1] = {title};
@@ -393,7 +399,9 @@ _Noreturn static void become_deputy(pid_t guard, char *const argv[])
 			(void)close(fd);
 	for (size_t i = 1; i < DEPUTY_WORDS_MAX && argv[i] != NULL; i++)
 		words[i] = argv[i];
-	hand_on_pid(DEPUTY_OF_NAME, guard);
+	(void)setsid();
+	prepare_environment(host);
+	hand_on_pid(GUARD_DEPUTY_OF_NAME, guard);
 	execv("/proc/self/exe", words);
 	_exit(EXIT_NOT_RUN);
 }
@@ -404,40 +412,15 @@ enum code guard_host_appoint(struct guard_host *host, char *const argv[],
 	const pid_t guard = getpid(), pid = fork();
 	(void)duty;
 	if (pid == 0)
-		become_deputy(guard, argv);
+		become_deputy(host, guard, argv);
 	if (pid < 0)
 		return error_set(error, CODE_SYSTEM, "guard: cannot create a process: %s",
 		                 strerror(errno));
 	share_priority(pid);
+	dismiss_deputy(host);
 	host->deputy = pid;
+	host->is_deputy_inherited = false;
 	return CODE_OK;
-}
-
-void guard_host_dismiss(struct guard_host *host)
-{
-	if (host->deputy > 0)
-		(void)kill(host->deputy, SIGKILL);
-	host->deputy = 0;
-}
-
-bool guard_host_outlive_guard(void)
-{
-	const pid_t guard = inherit_pid(DEPUTY_OF_NAME);
-	if (guard == 0)
-		return false;
-	name_process();
-	struct pollfd end = {procfs_open(guard), POLLIN, 0};
-	while (getppid() == guard)
-		(void)poll(&end, 1, end.fd < 0 ? DEPUTY_POLL_MS : -1);
-	if (end.fd >= 0)
-		close(end.fd);
-	return true;
-}
-
-/* The exec only replaces the deputy's title, so a failure does no harm. */
-void guard_host_succeed(char *const argv[])
-{
-	execv("/proc/self/exe", argv);
 }
 
 static void describe_end(const siginfo_t *info, struct worker_end *end)
@@ -510,7 +493,7 @@ static unsigned read_channel(struct guard_host *host)
 	return wake;
 }
 
-unsigned guard_host_wait(struct guard_host *host, struct instant until, struct worker_end *end)
+void guard_host_set_timer(int timer, struct instant until)
 {
 	struct itimerspec spec = {
 	    .it_value = {.tv_sec = until.ns / 1000000000, .tv_nsec = until.ns % 1000000000}};
@@ -518,7 +501,12 @@ unsigned guard_host_wait(struct guard_host *host, struct instant until, struct w
 		spec.it_value = (struct timespec){0, 1}; /* expire at once; zero would disarm */
 	if (until.ns >= INSTANT_NEVER.ns)
 		spec.it_value = (struct timespec){0, 0};
-	(void)timerfd_settime(host->timer, TFD_TIMER_ABSTIME, &spec, NULL);
+	(void)timerfd_settime(timer, TFD_TIMER_ABSTIME, &spec, NULL);
+}
+
+unsigned guard_host_wait(struct guard_host *host, struct instant until, struct worker_end *end)
+{
+	guard_host_set_timer(host->timer, until);
 	struct pollfd watched[] = {{host->timer, POLLIN, 0},
 	                           {host->signals, POLLIN, 0},
 	                           {host->channel, POLLIN, 0},

@@ -27,6 +27,7 @@ platform_sources = files(
   'fsuid.c',
   'guard_channel.c',
   'guard_host.c',
+  'guard_watch.c',
   'host_check.c',
   'host_log.c',
   'installation.c',

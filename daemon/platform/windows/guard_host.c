@@ -155,12 +155,21 @@ enum code guard_host_open(struct guard_host **host, char *lacking, size_t size, 
 	return CODE_OK;
 }
 
+static void dismiss_deputy(struct guard_host *host)
+{
+	if (host->deputy == NULL)
+		return;
+	(void)TerminateProcess(host->deputy, JOB_KILLED);
+	CloseHandle(host->deputy);
+	host->deputy = NULL;
+}
+
 /* Leaves `asked` open, because the console handler may still be called. */
 void guard_host_close(struct guard_host *host)
 {
 	if (host == NULL)
 		return;
-	guard_host_dismiss(host);
+	dismiss_deputy(host);
 	/* free the ports before the service counts as stopped */
 	kept_ports_release_earlier(host->shared);
 	host_log_finish();
@@ -319,51 +328,20 @@ void guard_host_let_go(struct guard_host *host)
 
 /* The deputy. */
 
-bool guard_host_has_successor(const struct guard_host *host)
+bool guard_host_has_deputy(const struct guard_host *host)
 {
-	return host->manager != NULL || (host->deputy != NULL && !child_has_ended(host->deputy));
+	return host->deputy != NULL && !child_has_ended(host->deputy);
 }
 
 enum code guard_host_appoint(struct guard_host *host, char *const argv[],
                              const struct guard_duty *duty, struct error *error)
 {
 	struct creation creation = {.host = host, .argv = argv, .purpose = GUARD_FOR_DEPUTY};
-	guard_host_dismiss(host);
+	dismiss_deputy(host);
 	const enum code code = create_process(&creation, "deputy", duty, error);
 	if (code == CODE_OK)
 		host->deputy = creation.made.hProcess;
 	return code;
-}
-
-void guard_host_dismiss(struct guard_host *host)
-{
-	if (host->deputy == NULL)
-		return;
-	(void)TerminateProcess(host->deputy, JOB_KILLED);
-	CloseHandle(host->deputy);
-	host->deputy = NULL;
-}
-
-/* The deputy holds the guard's jobs, so that their processes outlive the guard. If that fails, they
- * die with the guard, and the next worker restarts them. */
-bool guard_host_outlive_guard(void)
-{
-	HANDLE handles[GUARD_HANDLES];
-	if (!guard_channel_is_for(GUARD_FOR_DEPUTY) || !guard_channel_handles(handles))
-		return false;
-	(void)job_inherit(handles[GUARD_PROCESS]);
-	while (WaitForSingleObject(handles[GUARD_PROCESS], INFINITE) == WAIT_FAILED)
-		Sleep(FAILED_PAUSE_MS);
-	for (int i = 0; i < GUARD_HANDLES; i++)
-		CloseHandle(handles[i]);
-	return true;
-}
-
-/* Without the variable, this process considers itself a guard. */
-void guard_host_succeed(char *const argv[])
-{
-	(void)argv;
-	(void)SetEnvironmentVariableW(GUARD_CHANNEL_NAME, NULL);
 }
 
 /* Waiting. */

@@ -29,6 +29,7 @@ platform_sources = files(
   'gate.c',
   'guard_channel.c',
   'guard_host.c',
+  'guard_watch.c',
   'host_check.c',
   'host_log.c',
   'http.c',

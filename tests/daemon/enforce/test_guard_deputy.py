@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Between two workers: no single kill ends the daemon, and no request is lost."""
+"""No single kill ends the daemon, even between two workers, and no request is lost."""
 
 import contextlib
 import ctypes
@@ -18,7 +18,7 @@ from test_guard_process import (
     times_asleep,
 )
 
-from lab.daemon import await_log, read
+from lab.daemon import await_log, parent_of, read
 from lab.loopback import DONE, PATIENCE, owner_of, runs, until
 
 
@@ -82,6 +82,10 @@ def deputies(member):
     ]
 
 
+def assert_one_deputy(member, guard):
+    until(lambda: list(map(parent_of, deputies(member))) == [guard], "the guard has one deputy")
+
+
 def assert_carries_on(member, app):
     """The guard was killed while it had no worker. Ends the daemon that follows."""
     member.process.wait(PATIENCE)
@@ -90,7 +94,7 @@ def assert_carries_on(member, app):
     guard = status["guard"]["pid"]
     try:
         assert status["guard"]["watches"] and read(f"/proc/{guard}/comm") == b"failoverd\n"
-        until(lambda: not deputies(member), "the deputy is dismissed")
+        assert_one_deputy(member, guard)
         assert app is None or (member.status()["resources"][0]["pid"] == app and runs(app))
     finally:
         end_stranger(guard)
@@ -128,7 +132,7 @@ def test_a_worker_does_not_leave_a_frozen_guard_alone(alpha):
         os.kill(alpha.guard, signal.SIGCONT)
     command.communicate(timeout=PATIENCE)
     answers(alpha, another_worker(alpha, alpha.first))
-    until(lambda: not deputies(alpha), "the deputy is dismissed")
+    assert_one_deputy(alpha, alpha.guard)
 
 
 def test_a_guard_that_is_killed_after_a_crash_of_its_worker_is_succeeded(alpha):
@@ -175,3 +179,25 @@ def test_a_reload_survives_the_death_of_the_deputy(alpha):
     answers(alpha, another_worker(alpha, alpha.first))
     assert alpha.end() == DONE
     until(lambda: not deputies(alpha), "no deputy is left")
+
+
+def test_a_deputy_that_is_killed_is_replaced(alpha):
+    first = alpha.deputy
+    os.kill(first, signal.SIGKILL)
+    until(lambda: alpha.deputy != first, "there is another deputy")
+
+
+def test_a_reload_replaces_the_deputy_with_one_of_the_new_program(alpha):
+    first = alpha.deputy
+    begin_reload(alpha).communicate(timeout=PATIENCE)
+    until(lambda: not runs(first), "the old deputy is dismissed")
+    assert_one_deputy(alpha, alpha.guard)
+
+
+def test_cleanup_after_a_kill_of_the_guard_starts_no_daemon(alpha):
+    deputy = alpha.deputy
+    freeze(alpha.first)  # or it would start the next guard itself
+    alpha.end(signal.SIGKILL)
+    assert alpha.command("cleanup", *alpha.options()).returncode == DONE
+    until(lambda: not runs(deputy), "the deputy exits")
+    assert "starting a new guard" not in alpha.log

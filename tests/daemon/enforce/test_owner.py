@@ -406,8 +406,9 @@ def make_left(alpha, majority):
     majority.owned("alpha")
     service = until(lambda: alpha.status()["resources"][0]["pid"], "the service runs")
     left = {"worker": identity(alpha.worker), "service": identity(service)}
+    daemon = alpha.process.pid, alpha.deputy, left["worker"][0]
     for number in signal.SIGSTOP, signal.SIGKILL:
-        for pid in alpha.process.pid, left["worker"][0]:
+        for pid in daemon:
             os.kill(pid, number)
     alpha.process.wait()
     yield left
