@@ -5,9 +5,12 @@
  * PostgreSQL ends the wait for them at a cancel, with a warning and success. The hook for that
  * warning waits on. Ending the session would not be enough: the rows would become visible, and a
  * client that repeats its INSERT ... ON CONFLICT DO NOTHING would get success without any wait.
+ *
+ * A subscription acknowledges too, to its publisher, which then never sends those rows again.
  */
 #include "shim.h"
 
+#include <dlfcn.h>
 #include <string.h>
 #include <strings.h>
 #include <sys/socket.h>
@@ -22,16 +25,28 @@ static pg_report_hook *next_report_hook;
 static pg_setting_hook *next_setting_hook;
 static pg_utility_hook *next_utility_hook;
 
-/* Returns whether the replicas have confirmed this process's last WAL record. Unless `may_block`,
- * a pretended cancel makes the server return at once. */
-static bool is_confirmed(bool may_block)
+/* This replaces the function of libpq. */
+#pragma GCC visibility push(default)
+int shim_put_copy_data(void *connection, const char *bytes, int count) __asm__("PQputCopyData");
+#pragma GCC visibility pop
+
+/* Returns whether the replicas have confirmed the WAL up to `position`. Unless `may_block`, a
+ * pretended cancel makes the server return at once. */
+static bool is_confirmed(uint64_t position, bool may_block)
 {
 	SyncRepCleanupAtProcExit(); /* this only leaves the queue of waiting processes */
 	wait_state = WAITING;
 	QueryCancelPending = !may_block;
-	SyncRepWaitForLSN(XactLastRecEnd, true);
+	SyncRepWaitForLSN(position, position == XactLastRecEnd); /* whether it ends a commit */
 	QueryCancelPending = false;
 	return wait_state == WAITING && !ProcDiePending;
+}
+
+/* Returns early only if the process is about to end. */
+static void wait_until_confirmed(uint64_t position)
+{
+	while (!ProcDiePending && !is_confirmed(position, true))
+		continue;
 }
 
 /* An error would tell the client that the transaction was rolled back. Only the loss of the
@@ -47,13 +62,12 @@ static void hang_up(void)
 static void finish_wait(void)
 {
 	for (int i = 0; i < POLLS && !ProcDiePending; i++) {
-		if (is_confirmed(false))
+		if (is_confirmed(XactLastRecEnd, false))
 			return;
 		pg_usleep(POLL_US);
 	}
 	hang_up();
-	while (!ProcDiePending && !is_confirmed(true))
-		continue;
+	wait_until_confirmed(XactLastRecEnd);
 	ProcDiePending = InterruptPending = true;
 }
 
@@ -82,12 +96,12 @@ static bool is_one_of(const char *text, const char *const words[])
 	return false;
 }
 
-/* Gives a setting `value` until the transaction ends, if it has one of the values `unsafe`. */
-static void override(const char *name, const char *const unsafe[], const char *value)
+/* Gives a setting `value`, if it has one of the values `unsafe`. */
+static void override(const char *name, const char *const unsafe[], const char *value, int scope)
 {
 	if (is_one_of(GetConfigOption(name, false, false), unsafe))
-		(void)set_config_option(name, value, PG_SET_BY_SUPERUSER, PG_SET_IN_SESSION,
-		                        PG_SET_LOCAL, true, PG_ERROR, false);
+		(void)set_config_option(name, value, PG_SET_BY_SUPERUSER, PG_SET_IN_SESSION, scope,
+		                        true, PG_ERROR, false);
 }
 
 /* The driver and autovacuum have to work while no replica does, and write no data of users. */
@@ -98,22 +112,23 @@ static bool may_commit_alone(void)
 	       strcmp(GetBackendTypeDesc(MyBackendType), "autovacuum worker") == 0;
 }
 
-static void prepare_wait(void)
+/* `scope` says how long the changed settings last. */
+static void prepare_wait(int scope)
 {
 	/* The server calls no hook for a warning that it would not log. */
 	static const char *const silent[] = {"error", "log", "fatal", "panic", NULL};
 	static const char *const async[] = {"off", "local", "remote_write", NULL};
 
-	override("log_min_messages", silent, "warning");
+	override("log_min_messages", silent, "warning", scope);
 	if (!may_commit_alone())
-		override("synchronous_commit", async, "on");
+		override("synchronous_commit", async, "on", scope);
 }
 
 static void on_transaction(int event, void *context)
 {
 	(void)context;
 	if ((event == PG_PRE_COMMIT || event == PG_PRE_PREPARE) && GetTopTransactionIdIfAny() != 0)
-		prepare_wait();
+		prepare_wait(PG_SET_LOCAL);
 }
 
 static void on_utility(void *statement, const char *text, bool is_read_only, int context,
@@ -123,9 +138,31 @@ static void on_utility(void *statement, const char *text, bool is_read_only, int
 	static const char *const waiting[] = {"COMMIT PREPARED", "ROLLBACK PREPARED", NULL};
 
 	if (is_one_of(GetCommandTagName(CreateCommandTag(statement)), waiting))
-		prepare_wait();
+		prepare_wait(PG_SET_LOCAL);
 	next_utility_hook(statement, text, is_read_only, context, parameters, environment, receiver,
 	                  result);
+}
+
+/* A subscription's worker reports its progress through this function. It counts every local commit,
+ * also one whose wait has ended with an earlier worker, a parallel worker or the server. So the
+ * report waits until the replicas have all WAL. Only such workers have an origin and a stream. */
+int shim_put_copy_data(void *connection, const char *bytes, int count)
+{
+	int (*next)(void *, const char *, int);
+
+	if (&replorigin_session_origin != NULL && replorigin_session_origin != 0) {
+		prepare_wait(PG_SET_FOR_GOOD); /* there may be no transaction */
+		InterruptHoldoffCount++;
+		wait_until_confirmed(GetFlushRecPtr(NULL));
+		wait_state = NOT_WAITING;
+		InterruptHoldoffCount--;
+		if (ProcDiePending) {
+			ProcessInterrupts(); /* this exits, unless the caller holds interrupts off */
+			return -1;
+		}
+	}
+	*(void **)&next = dlsym(RTLD_NEXT, "PQputCopyData");
+	return next(connection, bytes, count);
 }
 
 /* The name is NULL for ALTER SYSTEM RESET ALL. The server has not changed its file yet. */

@@ -23,6 +23,7 @@ enum {
 	PG_PRE_PREPARE = 7,
 	PG_SET_BY_SUPERUSER = 5,
 	PG_SET_IN_SESSION = 13,
+	PG_SET_FOR_GOOD = 0,
 	PG_SET_LOCAL = 1,
 	PG_RIGHT_TO_ALTER_SYSTEM = 1 << 13,
 };
@@ -51,7 +52,9 @@ typedef void pg_utility_hook(void *statement, const char *text, bool is_read_onl
 PG_EXPORT bool IsUnderPostmaster;
 PG_EXPORT int MyProcPid, MyBackendType, PostPortNumber, max_wal_senders;
 PG_EXPORT int64_t MyStartTime;
+PG_EXPORT uint16_t replorigin_session_origin;
 PG_EXPORT uint64_t XactLastRecEnd;
+PG_EXPORT volatile uint32_t InterruptHoldoffCount;
 PG_EXPORT char *application_name, *DataDir;
 PG_EXPORT struct pg_client *MyProcPort;
 PG_EXPORT volatile sig_atomic_t InterruptPending, ProcDiePending, QueryCancelPending;
@@ -64,7 +67,9 @@ PG_EXPORT int CreateCommandTag(void *statement);
 PG_EXPORT const char *GetBackendTypeDesc(int type);
 PG_EXPORT const char *GetCommandTagName(int tag);
 PG_EXPORT const char *GetConfigOption(const char *name, bool may_lack, bool checks_rights);
+PG_EXPORT uint64_t GetFlushRecPtr(uint32_t *timeline);
 PG_EXPORT uint32_t GetTopTransactionIdIfAny(void);
+PG_EXPORT void ProcessInterrupts(void);
 PG_EXPORT void RegisterXactCallback(void (*callback)(int event, void *context), void *context);
 PG_EXPORT void SyncRepCleanupAtProcExit(void);
 PG_EXPORT void SyncRepWaitForLSN(uint64_t position, bool is_commit);

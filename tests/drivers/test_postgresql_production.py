@@ -6,13 +6,14 @@ import signal
 import threading
 
 import pytest
-from postgresql_hosts import ADDRESSES, nodes
+from postgresql_hosts import ADDRESSES, DEBIAN, nodes
 from test_postgresql import (  # noqa: F401 (fixtures and marks)
     REWOUND,
     V17,
     both_ends,
     churn,
     diverge,
+    every_version_after_ci,
     make_hosts,
     make_primary,
     make_synchronous_replica,
@@ -498,9 +499,9 @@ def test_a_new_copy_does_not_leave_the_disk_of_the_wal(alpha, beta, is_link):
     assert "is a mount point" in beta.output and beta.status()["state"] == "stopped"
 
 
-@only_debian
-def test_a_takeover_loses_no_row_of_a_subscription_that_has_the_default_settings(host, alpha, beta):
-    publisher = host("Gamma-3")
+def subscribe(host, alpha):
+    """Returns a publisher, to whose table t alpha has subscribed."""
+    publisher = host("Gamma-3", DEBIAN)
     publisher.shell(f"mv /var/lib/postgresql/fresh {publisher.data}")
     publisher.configure("wal_level = logical\nlisten_addresses = '*'\nwal_sender_timeout = 5s")
     publisher.as_postgres(f"echo {RULE} >>{publisher.config}/pg_hba.conf")
@@ -510,13 +511,56 @@ def test_a_takeover_loses_no_row_of_a_subscription_that_has_the_default_settings
         f"CREATE SUBSCRIPTION s CONNECTION 'host={ADDRESSES['Gamma-3']}' PUBLICATION p "
         "WITH (copy_data = false)"
     )
+    return publisher
+
+
+def waiting_process(primary):
+    return primary.sql("SELECT pid FROM pg_stat_activity WHERE wait_event = 'SyncRep'")
+
+
+@only_debian
+def test_a_takeover_loses_no_row_of_a_subscription_that_has_the_default_settings(host, alpha, beta):
+    publisher = subscribe(host, alpha)
     assert "detail" not in alpha.status()
     beta.run("follow")
     publisher.insert(2)
-    until(lambda: alpha.sql("SELECT pid FROM pg_stat_activity WHERE wait_event = 'SyncRep'"))
+    until(lambda: waiting_process(alpha))
     alpha.crash()
     beta.run("promote")
     until(lambda: beta.rows() == "1 2")
+
+
+@every_version_after_ci
+@pytest.mark.parametrize("restarted", ["worker", "server"])
+def test_a_restarted_subscription_confirms_no_row_that_the_replica_lacks(
+    host, alpha, beta, restarted
+):
+    publisher = subscribe(host, alpha)
+
+    def has_confirmed(position):
+        query = f"SELECT confirmed_flush_lsn >= '{position}' FROM pg_replication_slots"
+        return publisher.sql(query) == "t"
+
+    def insert(row):
+        return publisher.sql(f"INSERT INTO t VALUES ({row})", "SELECT pg_current_wal_flush_lsn()")
+
+    before = insert(2)
+    until(lambda: has_confirmed(before), "the confirmation of a row that the replica has")
+    beta.run("follow")
+    end = insert(3)
+    applied = f"SELECT remote_lsn > '{before}' FROM pg_replication_origin_status"
+    until(lambda: alpha.sql(applied) == "t", "the local commit")
+    worker = until(lambda: waiting_process(alpha))
+    if restarted == "worker":
+        alpha.sql(f"SELECT pg_terminate_backend({worker})")
+    else:
+        restart(alpha, WAIT_FOR="beta")
+    until(lambda: has_confirmed(end) or waiting_process(alpha) not in ("", worker), "a new worker")
+    alpha.crash()
+    beta.run("promote")
+    publisher.insert(4)
+    until(lambda: beta.rows().endswith("4"), "the subscription")
+    assert beta.rows() == "1 2 3 4"
 
 
 @only_debian
