@@ -19,6 +19,7 @@
 #include "daemon/platform/process.h"
 #include "daemon/platform/run_as.h"
 #include "daemon/run/account.h"
+#include "daemon/state/inherited.h"
 #include "daemon/state/keys.h"
 
 enum viewpoint { AS_MEMBER, AS_MEMBER_WITHOUT_KEY, AS_OUTSIDER };
@@ -149,7 +150,8 @@ static enum code read_config(struct host *host, const struct options *options,
 			findings_error(&host->findings, 0, "%s", error.text);
 		if (code == CODE_OK && viewpoint != AS_OUTSIDER) {
 			local_apply(&host->config);
-			account_fill(&host->config, options->daemon);
+			inherited_read_heirs(options->state_dir, &host->heirs);
+			account_fill(&host->config, options->daemon, &host->heirs, &host->findings);
 		}
 		if (code != CODE_OK || !options->only_errors)
 			print_findings(&host->findings, path);

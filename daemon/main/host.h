@@ -6,11 +6,13 @@
 
 #include "config/load.h"
 #include "daemon/main/options.h"
+#include "daemon/run/account.h"
 #include "proto/wire/auth.h"
 
 struct host {
 	struct config config;
 	struct findings findings;
+	struct account_heirs heirs;
 	/* why the file was not read; CODE_OK if it was read */
 	struct error key_error, config_error;
 	struct public_key public;

@@ -105,6 +105,7 @@ static enum exit_code run_member(struct host *host, struct daemon_settings *sett
 	if (settings->is_managed)
 		platform_request_shutdown_limit(stop_time_of_daemon(&host->config));
 	inherited_mark_probes(settings->state_dir, &host->config);
+	inherited_record_heirs(settings->state_dir, &host->heirs);
 	code = daemon_open(&daemon, settings, &error);
 	if (code == CODE_OK) {
 		applied_record(settings->state_dir, settings->run_dir, host->config.local_digest);

@@ -87,13 +87,12 @@ struct child_limits {
 
 /* What keeps a child and other programs apart; see failoverd-security(7). */
 struct child_bounds {
-	/* Of the programs that run as the common account, only those with the same owner can
+	/* Of the programs that run as a default account, only those with the same owner can
 	 * inspect each other. NULL means the child's `name`. */
 	const char *owner;
 	/* The command that undoes the child's work, or NULL. If that command would be refused
 	 * (platform_check_exposure), the child is refused too. */
 	const struct command *stop;
-	bool may_signal; /* as the common account, it may signal more than its own descendants */
 	/* The child serves a resource that was started without these bounds. It gets none either,
 	 * or it could not watch and stop that resource. */
 	bool is_exempt;

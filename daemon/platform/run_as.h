@@ -52,9 +52,6 @@ struct command_place {
 enum code platform_check_exposure(const struct command_place *place, const struct command *command,
                                   struct error *error);
 
-/* Whether programs that run as the common account are kept from reading each other's secrets. */
-extern const bool PLATFORM_KEEPS_APART;
-
 /* Returns whether the system can run the file at `path`, which begins with `header`, without a line
  * that names an interpreter. */
 bool platform_is_program(const char *path, const char header[PROGRAM_HEADER_BYTES]);

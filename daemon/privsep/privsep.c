@@ -7,6 +7,7 @@
  */
 #include "daemon/privsep/privsep.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -26,12 +27,12 @@
 #include "daemon/witness/helper.h"
 #include "proto/member.h"
 
-enum { USERS_MAX = 2 * CONFIG_RESOURCES_MAX + CONFIG_MATCHES_MAX + MEMBERS_MAX + 2 };
+enum { USERS_MAX = 2 * CONFIG_RESOURCES_MAX + CONFIG_MATCHES_MAX + MEMBERS_MAX + ROLES_MAX + 2 };
 
 static const char *const NO_VARIABLES[] = {NULL};
 
 struct known_user {
-	const char *name; /* the user's name as configured */
+	char name[NAME_BYTES]; /* the user's name as configured */
 	bool exists;
 	struct user user;
 };
@@ -60,7 +61,7 @@ static const struct user *find_user(struct privsep *privsep, const char *name)
 	if (known == end) {
 		assert(privsep->user_count < USERS_MAX);
 		privsep->user_count++;
-		known->name = name;
+		(void)snprintf(known->name, sizeof known->name, "%s", name);
 		known->exists = platform_user(name, &known->user, NULL) == CODE_OK;
 	}
 	return known->exists ? &known->user : NULL;
@@ -213,32 +214,36 @@ static void issue_store(struct privsep *privsep, uint8_t witness)
 	      PERMIT_UNTIL_RELOAD);
 }
 
+static void issue_role(struct privsep *privsep, uint8_t r)
+{
+	const struct config *config = privsep->config;
+	const struct command *secrets = &config->secret_files;
+	const struct account_label user = account_of_commands(config, r);
+	issue_plain(privsep, &config->roles[r].notify, secrets, user.text, PERMIT_UNTIL_REBOOT);
+	if (!config->setup.members[config->setup.self].is_node)
+		return;
+	issue_plain(privsep, hook_command(config, r), secrets, user.text, PERMIT_UNTIL_REBOOT);
+	issue_plain(privsep, &config->roles[r].notify_state, secrets, user.text,
+	            PERMIT_UNTIL_REBOOT);
+}
+
 static void issue_all(struct privsep *privsep, char *const *argv)
 {
 	const struct config *config = privsep->config;
-	const char *notifier = config->notify_user;
-	const struct command *secrets = &config->secret_files;
 	struct command check = {0};
 	if (argv != NULL && self_check_command(&check, argv)) {
 		const struct child_options options = self_check_options(&check);
 		issue(privsep, &options, "", PERMIT_UNTIL_RELOAD);
 	}
-	issue_plain(privsep, &config->notify, secrets, notifier, PERMIT_UNTIL_RELOAD);
+	issue_plain(privsep, &config->notify, &config->secret_files, config->notify_user,
+	            PERMIT_UNTIL_RELOAD);
 	for (uint8_t r = 0; r < config->setup.role_count; r++)
-		issue_plain(privsep, &config->roles[r].notify, secrets, notifier,
-		            PERMIT_UNTIL_REBOOT);
+		issue_role(privsep, r);
 	for (uint8_t i = 0; i < config->setup.member_count; i++)
 		if (config->members[i].type != WITNESS_HOST)
 			issue_store(privsep, i);
 	if (!config->setup.members[config->setup.self].is_node)
 		return;
-	issue_plain(privsep, &config->hook, secrets, notifier, PERMIT_UNTIL_REBOOT);
-	for (uint8_t r = 0; r < config->setup.role_count; r++) {
-		issue_plain(privsep, &config->roles[r].hook, secrets, notifier,
-		            PERMIT_UNTIL_REBOOT);
-		issue_plain(privsep, &config->roles[r].notify_state, secrets, notifier,
-		            PERMIT_UNTIL_REBOOT);
-	}
 	for (uint8_t i = 0; i < config->resource_count; i++)
 		issue_resource(privsep, i);
 	for (uint8_t i = 0; i < config->match_count; i++)

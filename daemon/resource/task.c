@@ -84,21 +84,16 @@ static void fill_environment(struct task_environment *environment, const struct 
 		add_user(environment, user);
 }
 
-/* A start needs to signal only the other resources of its role. Every other command of the
- * configuration is there to act on processes that it has not started, and so is a driver. */
 static struct child_bounds bounds_of(const struct resource *resource, const char *event,
                                      const struct command *command)
 {
-	const struct config *config = resource->context->config;
 	const struct config_resource *own = resource->config;
 	const bool is_start = strcmp(event, "start") == 0 && own->driver[0] == '\0';
 	if (strcmp(command->words, COMMAND_SELF) == 0)
 		return (struct child_bounds){.owner = own->name};
-	return (struct child_bounds){
-	    .owner = own->name,
-	    .stop = is_start ? &own->stop : NULL,
-	    .may_signal = !is_start || (config != NULL && account_is_shared_in_role(config, own)),
-	    .is_exempt = tracking_is_unbounded(resource)};
+	return (struct child_bounds){.owner = own->name,
+	                             .stop = is_start ? &own->stop : NULL,
+	                             .is_exempt = tracking_is_unbounded(resource)};
 }
 
 void task_call_fill(struct task_call *call, const struct resource *resource, const char *event,

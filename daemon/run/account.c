@@ -4,12 +4,13 @@
  */
 #include "daemon/run/account.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "config/probe.h"
 #include "config/resource_type.h"
-#include "daemon/platform/run_as.h"
+#include "daemon/platform/role_account.h"
 
 /* "root" means the daemon's own rights, and is the default for some types. */
 static void forget_root(char user[NAME_BYTES])
@@ -38,16 +39,134 @@ static enum code can_switch_users(int64_t pid)
 	return code == CODE_SYSTEM ? CODE_OK : code;
 }
 
-void account_fill(struct config *config, int64_t daemon)
+static bool is_common(const char *user)
 {
+	return strcmp(user, platform_common_account()) == 0;
+}
+
+static struct account_label label_of(const char *name)
+{
+	struct account_label label = {0};
+	(void)snprintf(label.text, sizeof label.text, "%s", name);
+	return label;
+}
+
+static struct account_label account_of_role(const struct setup_role *role)
+{
+	struct account_label label = {0};
+	if (snprintf(label.text, NAME_BYTES, ROLE_ACCOUNT_PREFIX "%s", role->name) >= NAME_BYTES)
+		(void)snprintf(label.text, NAME_BYTES, ROLE_ACCOUNT_PREFIX "%" PRIx64, role->id);
+	return label;
+}
+
+struct account_label account_of_commands(const struct config *config, uint8_t role)
+{
+	if (role == ACCOUNT_NO_ROLE)
+		return label_of(config->notify_user);
+	const struct setup_role *own = &config->setup.roles[role];
+	const char *name = own->retired ? config->retired_notify_user : config->notify_user;
+	return strcmp(name, CLUSTER_ACCOUNT) == 0 ? account_of_role(own) : label_of(name);
+}
+
+bool account_has_commands(const struct config *config)
+{
+	unsigned words = (unsigned)config->notify.word_count + config->hook.word_count;
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		words += (unsigned)config->roles[r].notify.word_count +
+		         config->roles[r].hook.word_count +
+		         config->roles[r].notify_state.word_count;
+	return words > 0;
+}
+
+static bool has_probe(const struct config *config, uint8_t resource, enum probe_kind kind)
+{
+	for (const struct config_probe *probe = NULL;
+	     (probe = probe_next(config, resource, probe)) != NULL;)
+		if (probe->kind == kind)
+			return true;
+	return false;
+}
+
+/* Returns the first role that lists the resource, or ACCOUNT_NO_ROLE. */
+static uint8_t first_role_of(const struct config *config, uint8_t resource)
+{
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		if (memchr(config->roles[r].resources, resource, config->roles[r].resource_count))
+			return r;
+	return ACCOUNT_NO_ROLE;
+}
+
+/* --- filling in the defaults */
+
+struct filling {
+	const struct config *config;
+	struct account_heirs *heirs; /* may be NULL */
+	struct findings *findings;   /* may be NULL */
+};
+
+/* A key that names an account. */
+struct slot {
+	char *user;
+	uint8_t role; /* whose programs run as the account, or ACCOUNT_NO_ROLE */
+	const char *section, *name, *key;
+};
+
+static bool is_heir(struct account_heirs *heirs, uint64_t id)
+{
+	for (size_t i = 0; heirs != NULL && i < ACCOUNT_HEIRS_MAX; i++) {
+		if (heirs->ids[i] == 0 && heirs->is_open)
+			heirs->ids[i] = id;
+		if (heirs->ids[i] == id)
+			return true;
+	}
+	return false;
+}
+
+static void fill(const struct filling *filling, struct slot slot)
+{
+	if (slot.user[0] != '\0')
+		return;
+	const struct account_label own =
+	    slot.role == ACCOUNT_NO_ROLE
+		? label_of(CLUSTER_ACCOUNT)
+		: account_of_role(&filling->config->setup.roles[slot.role]);
+	const bool inherits = ROLE_ACCOUNTS_EXIST && is_heir(filling->heirs, name_id(own.text));
+	(void)snprintf(slot.user, NAME_BYTES, "%s",
+	               inherits || !ROLE_ACCOUNTS_EXIST ? platform_common_account() : own.text);
+	if (inherits && filling->findings != NULL)
+		findings_warning(
+		    filling->findings, 0,
+		    "[%s%s] keeps the shared account of 0.10.0, but would not on a newly installed "
+		    "node: add `%s = %s` to keep it everywhere; or give its files to user ID "
+		    "%" PRIu32 " and add `%s = %s` to keep other roles out",
+		    slot.section, slot.name, slot.key, slot.user, role_account_id(own.text),
+		    slot.key, own.text);
+}
+
+static void fill_resource(const struct filling *filling, struct config *config, uint8_t index)
+{
+	struct config_resource *resource = &config->resources[index];
+	const uint8_t role = first_role_of(config, index);
+	if (type_key(resource->type, "user") != NULL)
+		fill(filling,
+		     (struct slot){resource->user, role, "resource ", resource->name, "user"});
+	if (account_of_probe(resource)[0] == '\0' &&
+	    (has_probe(config, index, PROBE_EXEC) || has_probe(config, index, PROBE_FILE)))
+		fill(filling, (struct slot){resource->probe_user, role, "resource ", resource->name,
+		                            "probe_user"});
+}
+
+void account_fill(struct config *config, int64_t daemon, struct account_heirs *heirs,
+                  struct findings *findings)
+{
+	const struct filling filling = {config, heirs, findings}, unused = {.config = config};
 	const enum code may_switch = can_switch_users(daemon);
 	if (may_switch == CODE_UNSUPPORTED)
 		forget_roots(config);
 	if (may_switch != CODE_OK)
 		return;
-	if (config->notify_user[0] == '\0')
-		(void)snprintf(config->notify_user, sizeof config->notify_user, "%s",
-		               platform_common_account());
+	fill(account_has_commands(config) ? &filling : &unused,
+	     (struct slot){config->notify_user, ACCOUNT_NO_ROLE, "cluster", "", "notify_user"});
 	for (uint8_t i = 0; i < config->setup.member_count; i++)
 		if (config->members[i].type != WITNESS_HOST && config->members[i].user[0] == '\0')
 			(void)snprintf(config->members[i].user, sizeof config->members[i].user,
@@ -56,16 +175,15 @@ void account_fill(struct config *config, int64_t daemon)
 		if (config->fences[i].user[0] == '\0')
 			(void)snprintf(config->fences[i].user, sizeof config->fences[i].user, "%s",
 			               platform_fence_account());
-	for (uint8_t i = 0; i < config->match_count; i++)
-		if (config->matches[i].user[0] == '\0')
-			(void)snprintf(config->matches[i].user, sizeof config->matches[i].user,
-			               "%s", platform_common_account());
-	for (uint8_t i = 0; i < config->resource_count; i++) {
-		struct config_resource *resource = &config->resources[i];
-		if (resource->user[0] == '\0' && type_key(resource->type, "user") != NULL)
-			(void)snprintf(resource->user, sizeof resource->user, "%s",
-			               platform_common_account());
+	for (uint8_t i = 0; i < config->match_count; i++) {
+		struct config_match *match = &config->matches[i];
+		const bool runs = match->command.word_count > 0 || match->version[0] != '\0' ||
+		                  match->private_key[0] != '\0';
+		fill(runs ? &filling : &unused,
+		     (struct slot){match->user, match->role, "match ", match->name, "user"});
 	}
+	for (uint8_t i = 0; i < config->resource_count; i++)
+		fill_resource(&filling, config, i);
 }
 
 const char *account_common(void)
@@ -87,8 +205,9 @@ static enum code look_up(const char *name, struct user *user, struct error *erro
 	enum code code = platform_user(name, user, error);
 	if (code != CODE_NOT_FOUND)
 		return code;
-	return strcmp(name, platform_common_account()) == 0 ||
-	               strcmp(name, platform_store_account()) == 0
+	if (role_account_is(name))
+		name = platform_common_account();
+	return is_common(name) || strcmp(name, platform_store_account()) == 0
 	           ? error_set(error, code,
 	                       "no user is set, and the default account %s does not exist on this "
 	                       "host: set `user`, or create it: useradd -r %s",
@@ -122,11 +241,6 @@ const struct user *account_user(const struct account *account)
 
 /* --- who shares the common account */
 
-static bool is_common(const char *user)
-{
-	return strcmp(user, platform_common_account()) == 0;
-}
-
 static bool runs_as_common(const struct config_resource *resource)
 {
 	return is_common(resource->user) && resource->start.word_count > 0 &&
@@ -145,38 +259,15 @@ static uint64_t roles_of(const struct config *config, const struct config_resour
 	return roles;
 }
 
-bool account_is_shared_in_role(const struct config *config, const struct config_resource *resource)
-{
-	const uint64_t roles = roles_of(config, resource);
-	for (uint8_t r = 0; r < config->setup.role_count; r++)
-		for (uint8_t i = 0; (roles >> r & 1) != 0 && i < config->roles[r].resource_count;
-		     i++) {
-			const struct config_resource *other =
-			    &config->resources[config->roles[r].resources[i]];
-			if (runs_as_common(other) && strcmp(other->name, resource->name) != 0)
-				return true;
-		}
-	return false;
-}
-
 static bool probes_as_common(const struct config *config, uint8_t index)
 {
 	const char *user = account_of_probe(&config->resources[index]);
-	for (const struct config_probe *probe = NULL;
-	     (probe = probe_next(config, index, probe)) != NULL;)
-		if (probe->kind == PROBE_EXEC && (user[0] == '\0' || is_common(user)))
-			return true;
-	return false;
+	return has_probe(config, index, PROBE_EXEC) && (user[0] == '\0' || is_common(user));
 }
 
 static bool notifies_as_common(const struct config *config)
 {
-	unsigned words = (unsigned)config->notify.word_count + config->hook.word_count;
-	for (uint8_t r = 0; r < config->setup.role_count; r++)
-		words += (unsigned)config->roles[r].notify.word_count +
-		         config->roles[r].hook.word_count +
-		         config->roles[r].notify_state.word_count;
-	return words > 0 && is_common(config->notify_user);
+	return account_has_commands(config) && is_common(config->notify_user);
 }
 
 /* Returns the name of a resource or match outside `roles` that has a program of the common account,
@@ -202,7 +293,7 @@ enum code account_check_secrets(const struct config *config, const struct config
 	const bool has_secrets =
 	    resource != NULL ? is_common(resource->user) && resource->secret_files.word_count > 0
 			     : notifies_as_common(config) && config->secret_files.word_count > 0;
-	if (PLATFORM_KEEPS_APART || !has_secrets)
+	if (ROLE_ACCOUNTS_EXIST || !has_secrets)
 		return CODE_OK;
 	const char *other = find_outsider(config, roles_of(config, resource));
 	if (other == NULL && resource != NULL && notifies_as_common(config))

@@ -6,15 +6,37 @@
 #pragma once
 
 #include "config/config.h"
+#include "config/findings.h"
 #include "daemon/platform/platform.h"
 #include "proto/base/error.h"
 
-/* Fills in the default account wherever the configuration runs commands and sets no `user`. The
- * default depends on the rights of the process `daemon` that will run the commands; 0 means this
- * process. If that process may not run programs as other users, or if it is root on a system
- * without the default account, no account is filled in and the commands run as that process's
- * user. */
-void account_fill(struct config *config, int64_t daemon);
+enum { ACCOUNT_NO_ROLE = ROLES_MAX, ACCOUNT_HEIRS_MAX = ROLES_MAX + 1 };
+
+/* The roles whose programs 0.10.0 has run on this host. They keep the common account, because their
+ * files belong to it. The cluster's commands count as one more role. */
+struct account_heirs {
+	bool is_open; /* 0.10.0 ran last, so account_fill adds every role that has programs */
+	uint64_t ids[ACCOUNT_HEIRS_MAX]; /* the ids of their own accounts' names; 0 where unused */
+};
+
+/* Fills in the default account wherever the configuration runs commands and sets no `user`: that of
+ * the role (platform/role_account.h), or the common account for `heirs`, each with a warning in
+ * `findings`. Both may be NULL. If the process `daemon` that will run the commands may not run
+ * programs as other users, no account is filled in and the commands run as that process's user; 0
+ * means this process. */
+void account_fill(struct config *config, int64_t daemon, struct account_heirs *heirs,
+                  struct findings *findings);
+
+/* Returns whether the configuration has a notification or a hook. */
+bool account_has_commands(const struct config *config);
+
+struct account_label {
+	char text[NAME_BYTES];
+};
+
+/* Returns the account of a role's `notify`, `notify_state` and hook, or for ACCOUNT_NO_ROLE that of
+ * the cluster's `notify`. */
+struct account_label account_of_commands(const struct config *config, uint8_t role);
 
 /* Returns the name of the common account, or "" if this process may not run programs as other
  * users. */
@@ -44,10 +66,6 @@ bool account_can_run(const struct account *account);
 /* Returns the user for struct child_options, borrowed from the account, or NULL to run as this
  * process. */
 const struct user *account_user(const struct account *account);
-
-/* Returns whether another resource in one of the resource's roles runs programs as the common
- * account. `resource` may be a copy of one of config->resources. */
-bool account_is_shared_in_role(const struct config *config, const struct config_resource *resource);
 
 /* On a system that cannot keep the programs of the common account apart, returns CODE_DENIED, with
  * the line to add, if programs outside the resource's roles could read its secret_files. If

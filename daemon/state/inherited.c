@@ -16,9 +16,10 @@
 #include "daemon/io/run_file.h"
 #include "daemon/platform/dns_client.h"
 #include "daemon/platform/files.h"
+#include "daemon/platform/role_account.h"
 #include "daemon/state/applied.h"
 
-static const char NAME[] = "inherited";
+static const char NAME[] = "inherited", HEIRS[] = "heirs";
 
 /* The file has the used part of this struct, in the byte order of this host. */
 struct inheritance {
@@ -35,11 +36,15 @@ static bool is_absent(const char *state_dir, const char *name)
 	       file_stat(path, &facts) == UV_ENOENT;
 }
 
+static bool is_unused(const char *state_dir)
+{
+	return is_absent(state_dir, "state") && applied_digest(state_dir) == 0;
+}
+
 bool inherited_refuses_first_start(const char *state_dir, const struct config *config,
                                    struct error *why)
 {
-	return exposure_is_new(NULL, config, dns_client_exists(), why) &&
-	       is_absent(state_dir, "state") && applied_digest(state_dir) == 0;
+	return exposure_is_new(NULL, config, dns_client_exists(), why) && is_unused(state_dir);
 }
 
 static uint64_t digest_probe(const struct config_probe *probe)
@@ -87,4 +92,38 @@ void inherited_record_probes(const char *state_dir, const struct config *config)
 		return;
 	if (run_file_draft(state_dir, NAME, (const char *)&record, length))
 		(void)run_file_commit(state_dir, NAME);
+}
+
+/* The file of the heirs has all their ids, in the byte order of this host, and zeroes for the rest.
+ * Returns false if it is missing, or if a power cut has left it short. */
+static bool read_heirs(const char *state_dir, struct account_heirs *heirs)
+{
+	char path[FILE_PATH_BYTES];
+	size_t length = 0;
+	*heirs = (struct account_heirs){0};
+	if (file_path(path, state_dir, HEIRS, NULL) != CODE_OK ||
+	    file_read_own(path, (uint8_t *)heirs->ids, sizeof heirs->ids, &length, NULL) != CODE_OK)
+		return !is_absent(state_dir, HEIRS);
+	return length == sizeof heirs->ids;
+}
+
+void inherited_read_heirs(const char *state_dir, struct account_heirs *heirs)
+{
+	const bool is_recorded = read_heirs(state_dir, heirs);
+	heirs->is_open = !is_recorded && !is_unused(state_dir);
+}
+
+/* A state without this record is taken for one of 0.10.0, so a new member syncs the record. An
+ * upgraded member has running leases and must not wait; if it loses the record, it finds the same
+ * heirs again. */
+void inherited_record_heirs(const char *state_dir, const struct account_heirs *heirs)
+{
+	char path[FILE_PATH_BYTES];
+	if (!ROLE_ACCOUNTS_EXIST || file_path(path, state_dir, HEIRS, NULL) != CODE_OK)
+		return;
+	if (is_unused(state_dir) && is_absent(state_dir, HEIRS))
+		(void)file_replace(path, (const uint8_t *)heirs->ids, sizeof heirs->ids, NULL);
+	else if (heirs->is_open &&
+	         run_file_draft(state_dir, HEIRS, (const char *)heirs->ids, sizeof heirs->ids))
+		(void)run_file_commit(state_dir, HEIRS);
 }

@@ -8,6 +8,7 @@
 #include <stdbool.h>
 
 #include "config/config.h"
+#include "daemon/run/account.h"
 #include "proto/base/error.h"
 
 /* Returns true if no daemon has run with this state directory, and the configuration has an
@@ -19,3 +20,8 @@ bool inherited_refuses_first_start(const char *state_dir, const struct config *c
 void inherited_mark_probes(const char *state_dir, struct config *config);
 /* Records the marked probes, without syncing. Call this before applied_record. */
 void inherited_record_probes(const char *state_dir, const struct config *config);
+
+/* Reads the roles that keep the common account on this host, for account_fill. */
+void inherited_read_heirs(const char *state_dir, struct account_heirs *heirs);
+/* Records them, unless there is a record already. Call this before any state is stored. */
+void inherited_record_heirs(const char *state_dir, const struct account_heirs *heirs);

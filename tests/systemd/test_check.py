@@ -158,7 +158,7 @@ def test_check_says_that_only_root_may_start_services(other):
         "warning  other permission: systemd lets user {} start services only if polkit has a "
         "rule for it: set user = root"
     )
-    assert told.format("failoverd-services") in rows(other, AS_SCRIPT)
+    assert told.format("failoverd.other") in rows(other, AS_SCRIPT)
     assert told.format("sam") in rows(other, AS_SCRIPT + "user = sam\n", "stop")
     assert not any("permission" in row for row in rows(other, AS_SCRIPT + "user = root\n"))
 
@@ -361,7 +361,7 @@ def test_check_says_that_a_drop_in_needs_a_restart(web):
 
 def test_check_finds_a_log_that_the_sandbox_of_the_unit_makes_read_only(other):
     shell = other.containers["beta"]
-    shell.must("install", "-d", "-o", "failoverd-services", "/var/log/other")
+    shell.must("install", "-d", "-m", "775", "-g", "failoverd-services", "/var/log/other")
     resource = f"type = process\ncommand = /bin/sh -c 'exec {DAEMON} 9 >>/var/log/other/log'\n"
     denied = (
         "MISSING  other log: /var/log/other/log: read-only file system; if failoverd's "

@@ -135,17 +135,13 @@ TRIES = {
 
 
 def test_a_service_without_a_user_has_an_account_for_that(web, intruder):
-    assert intruder.tries("id -un") == (0, "failoverd-services\n")
+    assert intruder.tries("echo $USER") == (0, "failoverd.intruder\n")
+    assert int(intruder.tries("id -u")[1]) >= 0x70000000
 
 
 def test_services_without_a_user_are_kept_apart_in_the_unit(web, intruder):
     pid = web.containers["beta"].must("sed", "-n", "s/^pid //p", RECORD).strip()
     assert DENIED in intruder.tries(f"cat /proc/{pid}/environ")[1]
-    # Resources of one role may signal each other, so this asks only whether the unit's filter
-    # passes the two system calls of Landlock.
-    for number in (444, 446):
-        said = intruder.tries(f"perl -e 'syscall({number}, -1, 0, 0); print $!'")[1]
-        assert said and NOT_PERMITTED not in said and "not found" not in said
 
 
 def targets(cluster):

@@ -4,12 +4,14 @@
  */
 #include "daemon/cli/base/exposed.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "config/command.h"
 #include "config/probe.h"
 #include "daemon/fence/agent.h"
 #include "daemon/observe/match/digest.h"
+#include "daemon/platform/role_account.h"
 #include "daemon/platform/run_as.h"
 #include "daemon/run/account.h"
 
@@ -44,9 +46,6 @@ static void list_resource(const struct lister *lister, uint8_t index)
 	list(lister, (struct listed){name, "status", user, &resource->status, resource});
 	list(lister, (struct listed){name, "reload", user, &resource->reload, resource});
 	list(lister, (struct listed){name, "standby", user, &resource->standby, resource});
-	/* account_fill has set notify_user if the daemon can use the common account. */
-	if (prober[0] == '\0' && config->notify_user[0] != '\0')
-		prober = platform_common_account();
 	for (const struct config_probe *probe = NULL;
 	     (probe = probe_next(config, index, probe)) != NULL;)
 		if (probe->kind == PROBE_EXEC)
@@ -58,12 +57,13 @@ static void list_role(const struct lister *lister, uint8_t r)
 {
 	const struct config *config = lister->config;
 	const struct config_role *role = &config->roles[r];
-	const char *name = config->setup.roles[r].name, *user = config->notify_user;
+	const struct account_label account = account_of_commands(config, r);
+	const char *name = config->setup.roles[r].name, *user = account.text;
 
 	list(lister, (struct listed){name, "notify", user, &role->notify, NULL});
 	if (!setup_role_lists(&config->setup.roles[r], config->setup.self))
 		return;
-	list(lister, (struct listed){name, "hook", user, &role->hook, NULL});
+	list(lister, (struct listed){name, "hook", user, hook_command(config, r), NULL});
 	list(lister, (struct listed){name, "notify_state", user, &role->notify_state, NULL});
 	for (uint8_t i = 0; i < role->resource_count; i++)
 		list_resource(lister, role->resources[i]);
@@ -102,7 +102,6 @@ static void list_all(const struct lister *lister)
 		list_role(lister, r);
 	if (!config->setup.members[config->setup.self].is_node)
 		return;
-	list(lister, (struct listed){"cluster", "hook", user, &config->hook, NULL});
 	for (uint8_t i = 0; i < config->fence_count; i++)
 		list_fence(lister, &config->fences[i]);
 }
@@ -172,6 +171,40 @@ static void inspect(void *context, const struct listed *listed)
 	search->found(search->context, &now);
 }
 
+/* The accounts of roles that have been seen. A container has so few IDs that two may coincide. */
+struct census {
+	const struct exposed_search *search;
+	size_t count;
+	struct {
+		char name[NAME_BYTES];
+		uint32_t id;
+	} accounts[2 * CONFIG_RESOURCES_MAX + CONFIG_MATCHES_MAX + ROLES_MAX + 1];
+};
+
+static void count_account(void *context, const struct listed *listed)
+{
+	struct census *census = context;
+	const uint32_t id = role_account_is(listed->user) ? role_account_id(listed->user) : 0;
+	struct exposed exposed = {listed->section, listed->key, listed->resource, {0}};
+	size_t i = 0;
+
+	if (id == 0)
+		return;
+	while (i < census->count && census->accounts[i].id != id)
+		i++;
+	if (i == census->count) {
+		census->accounts[census->count++].id = id;
+		(void)snprintf(census->accounts[i].name, NAME_BYTES, "%s", listed->user);
+	}
+	if (strcmp(census->accounts[i].name, listed->user) == 0)
+		return;
+	(void)error_set(&exposed.why, CODE_DENIED,
+	                "the accounts %s and %s have the same user ID on this host: rename one of "
+	                "the roles, or add `user = %s` to share the account",
+	                listed->user, census->accounts[i].name, census->accounts[i].name);
+	census->search->found(census->search->context, &exposed);
+}
+
 static bool was_shared(const struct config *before, const char *name)
 {
 	for (uint8_t i = 0; before != NULL && i < before->resource_count; i++)
@@ -204,5 +237,7 @@ void exposed_find(const struct exposed_search *search)
 	struct inspection inspection = {.search = search};
 
 	list_all(&(struct lister){search->config, inspect, &inspection});
+	list_all(
+	    &(struct lister){search->config, count_account, &(struct census){.search = search}});
 	find_shared_secrets(search);
 }

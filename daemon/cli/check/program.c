@@ -6,6 +6,7 @@
 #include "daemon/cli/check/program.h"
 
 #include <ctype.h>
+#include <inttypes.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,6 +20,7 @@
 #include "daemon/io/file.h"
 #include "daemon/platform/child.h"
 #include "daemon/platform/files.h"
+#include "daemon/platform/role_account.h"
 #include "daemon/platform/run_as.h"
 #include "daemon/platform/share.h"
 #include "daemon/run/account.h"
@@ -699,7 +701,11 @@ bool subject_user(struct check_subject *on, const char *name, struct user *user)
 		return false;
 	}
 	on->user = user;
-	subject_find(on, user_key(on), name);
+	if (role_account_is(name))
+		check_ok(on->check, check_name(on->resource, user_key(on)).text,
+		         "%s, with user ID %" PRIu32, name, role_account_id(name));
+	else
+		subject_find(on, user_key(on), name);
 	return true;
 }
 

@@ -590,35 +590,48 @@ static void check_notify_of(struct check_subject *on, const struct command *noti
 		check_curl(on->check, notify->words);
 }
 
+/* Checks the user of the notify commands and hooks of a role, or of the cluster. */
+static void check_notify_user(struct check_subject *on, uint8_t role, struct user *user)
+{
+	/* This resource has no commands, so only its user is checked. */
+	struct config_resource as = {.type = RESOURCE_PROCESS};
+
+	memcpy(as.user, account_of_commands(on->check->config, role).text, sizeof as.user);
+	check_commands(on, &as, "notify", user);
+}
+
+static void check_role_commands(struct check_subject *on, uint8_t r, struct user *user)
+{
+	const struct config *config = on->check->config;
+	const struct config_role *role = &config->roles[r];
+	const struct command *hook = hook_command(config, r);
+
+	if (role->notify.word_count + role->notify_state.word_count + hook->word_count == 0)
+		return;
+	on->resource = config->setup.roles[r].name;
+	if (strcmp(account_of_commands(config, r).text, config->notify_user) != 0)
+		check_notify_user(on, r, user);
+	check_notify_of(on, &role->notify);
+	if (!setup_role_lists(&config->setup.roles[r], config->setup.self))
+		return;
+	check_command(on, "notify_state", &role->notify_state);
+	if (hook == &config->hook)
+		on->resource = "cluster";
+	check_command(on, "hook", hook);
+}
+
 void check_notify(struct check *check)
 {
 	const struct config *config = check->config;
 	struct check_subject on = {
 	    .check = check, .resource = "cluster", .user_key = "notify_user"};
-	struct config_resource as = {.type = RESOURCE_PROCESS};
-	unsigned words = (unsigned)config->notify.word_count + config->hook.word_count;
 	struct user user;
 
-	for (uint8_t r = 0; r < config->setup.role_count; r++)
-		words += (unsigned)config->roles[r].notify.word_count +
-		         config->roles[r].notify_state.word_count +
-		         config->roles[r].hook.word_count;
-	if (words == 0)
+	if (!account_has_commands(config))
 		return;
-	/* The dummy resource has no commands, so this checks only the user that all notify commands
-	 * and hooks share. */
-	(void)snprintf(as.user, sizeof as.user, "%s", config->notify_user);
-	check_commands(&on, &as, "notify", &user);
+	check_notify_user(&on, ACCOUNT_NO_ROLE, &user);
 	check_secret_files(check, on.resource, &config->secret_files);
 	check_notify_of(&on, &config->notify);
-	if (config->setup.members[config->setup.self].is_node)
-		check_command(&on, "hook", &config->hook);
-	for (uint8_t r = 0; r < config->setup.role_count; r++) {
-		on.resource = config->setup.roles[r].name;
-		check_notify_of(&on, &config->roles[r].notify);
-		if (!setup_role_lists(&config->setup.roles[r], config->setup.self))
-			continue;
-		check_command(&on, "hook", &config->roles[r].hook);
-		check_command(&on, "notify_state", &config->roles[r].notify_state);
-	}
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		check_role_commands(&on, r, &user);
 }

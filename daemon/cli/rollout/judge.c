@@ -19,6 +19,7 @@
 #include "daemon/platform/run_as.h"
 #include "daemon/run/account.h"
 #include "daemon/state/applied.h"
+#include "daemon/state/inherited.h"
 #include "daemon/state/versions.h"
 
 struct config *config_of_text(const char *text, size_t length)
@@ -78,6 +79,16 @@ enum exit_code host_open_for_daemon(struct host **host, const struct options *op
 	return host_open(host, &source);
 }
 
+/* Gives the configuration the values that the daemon of this host uses. */
+static void localize(struct config *config, const struct options *options)
+{
+	struct account_heirs heirs;
+
+	local_apply(config);
+	inherited_read_heirs(options->state_dir, &heirs);
+	account_fill(config, client_lock_holder(options->run_dir), &heirs, NULL);
+}
+
 struct config *config_as_member(struct config *config, const struct options *options, uint8_t self)
 {
 	if (config == NULL || self >= config->setup.member_count) {
@@ -85,8 +96,7 @@ struct config *config_as_member(struct config *config, const struct options *opt
 		return NULL;
 	}
 	config->setup.self = self;
-	local_apply(config);
-	account_fill(config, client_lock_holder(options->run_dir));
+	localize(config, options);
 	return config;
 }
 
@@ -248,8 +258,7 @@ struct edit_verdict judge_edit(const struct options *options, const struct confi
 	if (self == 0 && after->setup.self != NO_MEMBER)
 		self = after->setup.members[after->setup.self].id;
 	before->setup.self = setup_member_of(&before->setup, self);
-	local_apply(before);
-	account_fill(before, client_lock_holder(options->run_dir));
+	localize(before, options);
 	edit_read_facts(&edit, options->state_dir, options->run_dir);
 	struct edit_verdict verdict = status != NULL
 	                                  ? judge_with_status(&edit, status, objections, others)

@@ -36,16 +36,26 @@ struct notifier {
 	bool is_first_started;      /* the command for the oldest notice is running or has run */
 	unsigned lost;              /* the notices dropped since the queue was last empty */
 
-	struct account account, retired_account;
-	struct program *program; /* the running command, or NULL; owned */
-	struct timer *retry;     /* owned */
-	struct span delay;       /* the wait before the next attempt */
-	char why[WHY_BYTES];     /* why the last attempt failed; "" if it succeeded */
+	struct account accounts[ACCOUNT_NO_ROLE + 1]; /* for each role, and for the cluster */
+	struct program *program;                      /* the running command, or NULL; owned */
+	struct timer *retry;                          /* owned */
+	struct span delay;                            /* the wait before the next attempt */
+	char why[WHY_BYTES]; /* why the last attempt failed; "" if it succeeded */
 };
 
 static struct log *log_of(const struct notifier *notifier)
 {
 	return notifier->settings.log;
+}
+
+static void choose_accounts(struct notifier *notifier)
+{
+	const struct config *config = notifier->settings.config;
+	for (unsigned r = 0; r <= ACCOUNT_NO_ROLE; r++)
+		if (r == ACCOUNT_NO_ROLE ||
+		    (r < config->setup.role_count && config->roles[r].notify.word_count > 0))
+			account_choose(&notifier->accounts[r],
+			               account_of_commands(config, (uint8_t)r).text, NULL);
 }
 
 /* --- the queue */
@@ -141,11 +151,11 @@ static enum code start(struct notifier *notifier, const struct command *command,
 	const char *words[NOTICE_WORDS_MAX + 2];
 	char path[PATH_VARIABLE_BYTES];
 	const struct config *config = notifier->settings.config;
-	bool is_retired = false;
+	uint8_t role = ACCOUNT_NO_ROLE;
 	for (uint8_t r = 0; r < config->setup.role_count; r++)
-		is_retired |= command == &config->roles[r].notify && config->setup.roles[r].retired;
-	const struct account *account =
-	    is_retired ? &notifier->retired_account : &notifier->account;
+		role = command == &config->roles[r].notify ? r : role;
+	const bool is_retired = role != ACCOUNT_NO_ROLE && config->setup.roles[role].retired;
+	const struct account *account = &notifier->accounts[role];
 	if (account->error.code != CODE_OK) {
 		*error = account->error;
 		return error->code;
@@ -218,8 +228,7 @@ enum code notifier_open(struct notifier **notifier, const struct notifier_settin
 		notifier_close(made);
 		return code;
 	}
-	account_choose(&made->account, settings->config->notify_user, NULL);
-	account_choose(&made->retired_account, settings->config->retired_notify_user, NULL);
+	choose_accounts(made);
 	made->queue = spool_queue(made->spool);
 	if (made->queue->count > 0)
 		timer_set(made->retry, (struct span){0});

@@ -40,6 +40,7 @@ struct entry {
 struct lane {
 	struct states *states;
 	uint8_t role;
+	struct account account;
 	enum state newest; /* the last state that was queued, or delivered by an earlier worker */
 	/* the last state delivered; unknown while a command runs, as it may be interrupted */
 	enum state delivered;
@@ -54,7 +55,6 @@ struct lane {
 
 struct states {
 	struct states_settings settings;
-	struct account account, retired_account;
 	struct timer *timer; /* owned */
 	unsigned count;
 	struct lane lanes[];
@@ -118,7 +118,7 @@ static enum code start(struct lane *lane, struct entry change, struct error *err
 	const struct states *states = lane->states;
 	const struct config *config = states->settings.config;
 	const bool is_retired = role_of(lane)->retired;
-	const struct account *account = is_retired ? &states->retired_account : &states->account;
+	const struct account *account = &lane->account;
 	char text[VARIABLES][VARIABLE_BYTES];
 	const char *environment[VARIABLES + 1] = {NULL};
 	(void)snprintf(text[0], VARIABLE_BYTES, "PATH=%s", CHILD_PATH);
@@ -141,8 +141,7 @@ static enum code start(struct lane *lane, struct entry change, struct error *err
 	    .secret_files = is_retired ? &config->retired_secret_files : &config->secret_files,
 	    .directory = "",
 	    .user = account_user(account),
-	    .name = "notify",
-	    .bounds.may_signal = true};
+	    .name = "notify"};
 	const struct program_events events = {.context = lane, .ended = on_ended};
 	return program_start(&lane->program, states->settings.loop, &options,
 	                     config->notify_timeout, &events, error);
@@ -311,11 +310,12 @@ enum code states_open(struct states **states, const struct states_settings *sett
 	made->settings = *settings;
 	for (uint8_t r = 0; r < settings->config->setup.role_count; r++)
 		if (is_wanted(settings->config, r)) {
-			made->lanes[made->count] = (struct lane){.states = made, .role = r};
-			recall(&made->lanes[made->count++]);
+			struct lane *lane = &made->lanes[made->count++];
+			*lane = (struct lane){.states = made, .role = r};
+			account_choose(&lane->account,
+			               account_of_commands(settings->config, r).text, NULL);
+			recall(lane);
 		}
-	account_choose(&made->account, settings->config->notify_user, NULL);
-	account_choose(&made->retired_account, settings->config->retired_notify_user, NULL);
 	*states = made;
 	return CODE_OK;
 }

@@ -1,56 +1,69 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The programs keep the user ID of the common account, because their files belong to it.
+ * A user ID for each role keeps its files and its processes from other roles.
  *
- * A process may read the environment, the memory or the descriptors of another only if both their
- * user IDs and their primary group IDs are equal; see "Ptrace access mode checking" in ptrace(2).
- * So a group ID for each resource protects its secrets on every kernel. The ID follows from the
- * name alone, and so is the same for every command of the resource, after a reload, and on every
- * node.
- *
- * The permission to signal depends only on user IDs. Only Landlock can take it away.
+ * The programs of one role do not all have the same secrets: its hooks have those of the cluster. A
+ * process may read the environment, the memory or the descriptors of another only if their primary
+ * group IDs are equal too; see "Ptrace access mode checking" in ptrace(2). So each resource also
+ * has a group ID of its own.
  */
 #include "daemon/platform/linux/apart.h"
 
 #include <errno.h>
 #include <stdint.h>
-#include <sys/syscall.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <unistd.h>
 
-#include "daemon/platform/run_as.h"
+#include "daemon/platform/role_account.h"
 #include "proto/base/setup.h"
 
-const bool PLATFORM_KEEPS_APART = true;
+const bool ROLE_ACCOUNTS_EXIST = true;
 
-/* Group IDs that neither distributions nor systemd hand out. The second range is for a container
- * that has only 65536 IDs. */
-static const struct {
-	gid_t first, count;
+/* IDs that neither distributions nor systemd hand out. The second range is for a container that has
+ * only 65536 IDs. */
+static const struct range {
+	uint32_t first, count;
 } ranges[] = {{0x70000000, 0x0ffe0000}, {60706, 478}};
+
+static uint32_t id_in(struct range range, uint64_t number)
+{
+	return range.first + (uint32_t)(number % range.count);
+}
+
+/* A kernel without user namespaces has no map, and every ID. */
+static bool has_user_id(uint32_t id)
+{
+	char line[64], *rest = NULL;
+	FILE *map = fopen("/proc/self/uid_map", "re");
+	bool has = false;
+	if (map == NULL)
+		return true;
+	while (!has && fgets(line, sizeof line, map) != NULL) {
+		const uint64_t first = strtoull(line, &rest, 10);
+		(void)strtoull(rest, &rest, 10); /* the first ID outside the namespace */
+		has = id >= first && id - first < strtoull(rest, NULL, 10);
+	}
+	(void)fclose(map);
+	return has;
+}
+
+uint32_t role_account_id(const char *name)
+{
+	for (size_t i = 0; i < sizeof ranges / sizeof *ranges; i++)
+		if (has_user_id(id_in(ranges[i], name_id(name))))
+			return id_in(ranges[i], name_id(name));
+	return 0;
+}
 
 bool apart_take_group(const char *owner, bool is_helper)
 {
 	const uint64_t number = is_helper ? ~name_id(owner) : name_id(owner);
 	for (size_t i = 0; i < sizeof ranges / sizeof *ranges; i++) {
-		if (setgid(ranges[i].first + (gid_t)(number % ranges[i].count)) == 0)
+		if (setgid(id_in(ranges[i], number)) == 0)
 			return true;
 		if (errno != EINVAL)
 			return false;
 	}
 	return true; /* this user namespace has no IDs to spare */
-}
-
-/* Landlock needs CAP_SYS_ADMIN or no_new_privs. A daemon that runs as root has the first, and the
- * systemd unit sets the second. It is not set here, because a program may rely on sudo(8). */
-void apart_limit_signals(void)
-{
-	/* This is struct landlock_ruleset_attr of Linux 6.12, which older headers lack. */
-	const struct {
-		uint64_t handled_access_fs, handled_access_net, scoped;
-	} rules = {.scoped = 1 << 1 /* LANDLOCK_SCOPE_SIGNAL */};
-	const int fd = (int)syscall(SYS_landlock_create_ruleset, &rules, sizeof rules, 0U);
-	if (fd < 0)
-		return;
-	(void)syscall(SYS_landlock_restrict_self, fd, 0U);
-	(void)close(fd);
 }

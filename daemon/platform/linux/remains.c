@@ -4,7 +4,6 @@
  */
 #include <dirent.h>
 #include <inttypes.h>
-#include <pwd.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <time.h>
@@ -13,6 +12,7 @@
 #include "daemon/platform/child.h"
 #include "daemon/platform/linux/cgroup.h"
 #include "daemon/platform/linux/procfs.h"
+#include "daemon/platform/linux/users.h"
 #include "daemon/platform/platform.h"
 
 enum { PAUSE_NS = 2000000 };
@@ -151,11 +151,11 @@ static bool are_members_proven(const struct child_id *id, const struct proofs *p
 
 static uid_t unprivileged_or(const char *user, uid_t other)
 {
-	char buffer[4096];
-	struct passwd entry, *found = NULL;
-	if (user[0] != '\0')
-		(void)getpwnam_r(user, &entry, buffer, sizeof buffer, &found);
-	return found != NULL && found->pw_uid != 0 ? found->pw_uid : other;
+	struct user found;
+	const uid_t id = user[0] != '\0' && platform_user(user, &found, NULL) == CODE_OK
+	                     ? credentials_of(&found).user
+	                     : 0;
+	return id != 0 ? id : other;
 }
 
 bool platform_child_is_genuine(const struct child_id *id, const char *mark, const char *user,

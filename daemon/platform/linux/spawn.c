@@ -32,6 +32,7 @@
 #include "daemon/platform/linux/exposure.h"
 #include "daemon/platform/linux/ping.h"
 #include "daemon/platform/linux/users.h"
+#include "daemon/platform/role_account.h"
 
 enum stage {
 	STAGE_SESSION,
@@ -120,19 +121,19 @@ static void limit_processes(uint64_t processes)
 	setrlimit(RLIMIT_NPROC, &limit);
 }
 
-/* Keeps the programs of the common account from each other. A ping probe gets a separate group
- * under any account, which keeps its raw sockets from other programs; see apart.c. That group does
- * not exist in every user namespace. */
+/* Keeps the programs without a `user` from each other. A ping probe gets a separate group under any
+ * account, which keeps its raw sockets from other programs; see apart.c. That group does not exist
+ * in every user namespace. */
 static void set_apart(const struct launch *launch)
 {
 	enum { NO_GROUP = 65534 };
 	const struct child_bounds *bounds = &launch->bounds;
-	if (!bounds->is_exempt && strcmp(launch->user->name, platform_common_account()) == 0) {
-		if (!apart_take_group(bounds->owner, launch->words[0][0] != '/'))
-			give_up(launch, STAGE_USER);
-		if (!bounds->may_signal)
-			apart_limit_signals();
-	}
+	const bool is_of_role = role_account_is(launch->user->name);
+	if (is_of_role)
+		umask(077);
+	if ((is_of_role || strcmp(launch->user->name, platform_common_account()) == 0) &&
+	    !bounds->is_exempt && !apart_take_group(bounds->owner, launch->words[0][0] != '/'))
+		give_up(launch, STAGE_USER);
 	if (ping_is_command(launch->words))
 		(void)!setgid(NO_GROUP);
 }

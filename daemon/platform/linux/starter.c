@@ -100,8 +100,7 @@ _Noreturn static void run(struct starter *starter)
 	    .input_length = request->input_length,
 	    .listens = starter->fds[STARTER_INPUT] >= 0,
 	    .keeps_rights = request->keeps_rights != 0,
-	    .bounds = {request->owner, &request->stop, request->may_signal != 0,
-	               request->is_exempt != 0},
+	    .bounds = {request->owner, &request->stop, request->is_exempt != 0},
 	};
 	struct launch launch = {
 	    .environment = environment,

@@ -106,7 +106,6 @@ pid_t starter_run(const struct child_options *options, const struct launch *laun
 	                                  .command = *options->command,
 	                                  .has_user = options->user != NULL,
 	                                  .keeps_rights = options->keeps_rights,
-	                                  .may_signal = launch->bounds.may_signal,
 	                                  .is_exempt = launch->bounds.is_exempt,
 	                                  .processors = launch->processors,
 	                                  .processes = launch->processes,

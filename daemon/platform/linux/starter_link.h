@@ -34,7 +34,7 @@ struct starter_request {
 	struct command command, secret_files, stop;
 	char owner[NAME_BYTES];
 	char directory[CONFIG_PATH_BYTES];
-	uint8_t has_user, keeps_rights, may_signal, is_exempt;
+	uint8_t has_user, keeps_rights, is_exempt;
 	struct user user;
 	cpu_set_t processors;
 	uint64_t processes;

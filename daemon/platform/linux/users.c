@@ -14,6 +14,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "daemon/platform/role_account.h"
 #include "daemon/platform/sockets.h"
 
 enum { NAME_SERVICE_BYTES = 16384 };
@@ -100,7 +101,7 @@ enum code platform_user_can_run(const struct user *user, struct error *error)
 	return CODE_OK;
 }
 
-enum code platform_user(const char *name, struct user *user, struct error *error)
+static enum code look_up(const char *name, struct user *user, struct error *error)
 {
 	struct passwd entry, *found = NULL;
 	char buffer[NAME_SERVICE_BYTES];
@@ -120,6 +121,27 @@ enum code platform_user(const char *name, struct user *user, struct error *error
 	memset(user, 0, sizeof *user);
 	memcpy(user->identity, &identity, sizeof identity);
 	describe(found, user);
+	return CODE_OK;
+}
+
+/* The name service is not asked for a role's account: a name that is not in the local files would
+ * wait for every remote directory. */
+enum code platform_user(const char *name, struct user *user, struct error *error)
+{
+	if (!role_account_is(name))
+		return look_up(name, user, error);
+	const enum code code = look_up(platform_common_account(), user, error);
+	if (code != CODE_OK)
+		return code;
+	struct identity identity = credentials_of(user);
+	identity.user = identity.group = role_account_id(name);
+	if (identity.user == 0)
+		return error_set(error, CODE_DENIED,
+		                 "this user namespace has no user ID to spare for %s: set `user`",
+		                 name);
+	memcpy(user->identity, &identity, sizeof identity);
+	memset(user->name, 0, sizeof user->name);
+	(void)snprintf(user->name, sizeof user->name, "%s", name);
 	return CODE_OK;
 }
 

@@ -10,6 +10,7 @@
 #include "config/command.h"
 #include "config/text.h"
 #include "config/value.h"
+#include "daemon/platform/role_account.h"
 #include "daemon/platform/run_as.h"
 #include "daemon/platform/windows/directory_check.h"
 #include "daemon/platform/windows/logon.h"
@@ -18,7 +19,13 @@
 #include "daemon/platform/windows/users.h"
 
 /* All programs of an account have the same token, and so may open each other's processes. */
-const bool PLATFORM_KEEPS_APART = false;
+const bool ROLE_ACCOUNTS_EXIST = false;
+
+uint32_t role_account_id(const char *name)
+{
+	(void)name;
+	return 0;
+}
 
 /* Changes no rights, because an administrator has all those of the service. But the service does
  * not trust a file that this administrator's own account can change. */

@@ -509,8 +509,7 @@ static void make_resource(struct hook *hook)
 	                                   .role = role->name,
 	                                   .role_id = role->id};
 	account_choose(&hook->account,
-	               role->retired ? context->config->retired_notify_user
-	                             : context->config->notify_user,
+	               account_of_commands(context->config, hook->options.role).text,
 	               context->self);
 }
 

@@ -203,12 +203,12 @@ def test_a_resource_without_a_user_needs_the_account_for_that(alpha):
     os.chown(alpha.path / "key", 0, -1)
     result = check_with_accounts(alpha)
     assert (
-        "MISSING  app user: failoverd-services: no user is set, and the default account "
+        "MISSING  app user: failoverd.web: no user is set, and the default account "
         "failoverd-services does not exist on this host: set `user`, or create it: "
         "useradd -r failoverd-services"
     ) in result.stdout, result.stdout
     result = check_with_accounts(alpha, "failoverd-services")
-    assert "ok       app user: failoverd-services" in result.stdout, result.stdout
+    assert "ok       app user: failoverd.web, with user ID " in result.stdout, result.stdout
 
 
 def test_a_resource_that_runs_as_the_daemon_is_warned_about(alpha):

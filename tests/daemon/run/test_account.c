@@ -19,12 +19,18 @@ enum { NOBODY = 65534 };
 /* An address, a process and a script without a user, and a process with one. */
 static struct config filled(void)
 {
-	struct config config = {.resource_count = 4,
-	                        .resources = {{.type = RESOURCE_VIP},
-	                                      {.type = RESOURCE_PROCESS},
-	                                      {.type = RESOURCE_SCRIPT},
-	                                      {.type = RESOURCE_PROCESS, .user = "web"}}};
-	account_fill(&config, 0);
+	struct config config = {
+	    .resource_count = 4,
+	    .setup = {.role_count = 2,
+	              .roles = {{.name = "web"},
+	                        {.name = "a-name-that-leaves-no-room", .id = 0xabc}}},
+	    .roles = {{.resources = {0, 1}, .resource_count = 2},
+	              {.resources = {1, 2, 3}, .resource_count = 3}},
+	    .resources = {{.type = RESOURCE_VIP},
+	                  {.type = RESOURCE_PROCESS},
+	                  {.type = RESOURCE_SCRIPT},
+	                  {.type = RESOURCE_PROCESS, .user = "web"}}};
+	account_fill(&config, 0, NULL, NULL);
 	return config;
 }
 
@@ -34,8 +40,8 @@ START_TEST(commands_without_a_user_never_run_as_the_daemon)
 		return;
 	const struct config config = filled();
 	ck_assert_str_eq(config.resources[0].user, "");
-	ck_assert_str_eq(config.resources[1].user, platform_common_account());
-	ck_assert_str_eq(config.resources[2].user, platform_common_account());
+	ck_assert_str_eq(config.resources[1].user, "failoverd.web");
+	ck_assert_str_eq(config.resources[2].user, "failoverd.abc");
 	ck_assert_str_eq(config.resources[3].user, "web");
 }
 END_TEST
@@ -45,7 +51,7 @@ START_TEST(the_store_of_a_witness_shares_no_account_with_services)
 	struct config config = {.setup.member_count = 1, .members = {{.type = WITNESS_ETCD}}};
 	if (geteuid() != 0)
 		return;
-	account_fill(&config, 0);
+	account_fill(&config, 0, NULL, NULL);
 	ck_assert_str_eq(config.members[0].user, "failoverd-store");
 }
 END_TEST

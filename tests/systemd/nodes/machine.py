@@ -37,7 +37,6 @@ exec systemd-nspawn --quiet --boot --keep-unit --register=no --machine="$name" \
     --directory=/run/root --network-namespace-path=/proc/1/ns/net --bind=/sys/fs/bpf \
     --capability=CAP_NET_ADMIN,CAP_IPC_LOCK,CAP_BPF,CAP_PERFMON \
     --system-call-filter='bpf perf_event_open open_by_handle_at' \
-    --system-call-filter='landlock_create_ruleset landlock_restrict_self' \
     --resolv-conf=off --timezone=off --link-journal=no --console=pipe "$@"
 """
 
