@@ -14,6 +14,7 @@
 #include "config/reload.h"
 #include "config/replicated.h"
 #include "config/resource_type.h"
+#include "config/successor.h"
 #include "proto/explain/reload_order.h"
 #include "proto/state/snapshot_state.h"
 
@@ -291,20 +292,6 @@ static bool lists_retired_key(const struct edit *edit, struct edit_verdict *verd
 
 /* --- resources that could run twice */
 
-/* Returns true if a role of `after` has a resource, under any name, with the same unit or status
- * command as `stray`. */
-static bool can_find(const struct config *after, const struct config_resource *stray)
-{
-	uint64_t (*const digest)(const struct config_resource *) =
-	    stray->unit[0] != '\0' ? digest_unit : digest_status;
-
-	for (uint8_t r = 0; r < after->setup.role_count; r++)
-		for (uint8_t i = 0; i < after->roles[r].resource_count; i++)
-			if (digest(resource_at(after, r, i)) == digest(stray))
-				return true;
-	return false;
-}
-
 static bool forgets_stray(const struct edit *edit, struct edit_verdict *verdict)
 {
 	for (uint8_t i = 0; i < edit->before->resource_count; i++) {
@@ -312,7 +299,7 @@ static bool forgets_stray(const struct edit *edit, struct edit_verdict *verdict)
 
 		/* The daemon never removes a stray address. */
 		if (edit->is_stray[i] && !type_is_address(resource) &&
-		    !can_find(edit->after, resource))
+		    !successor_can_find(edit->after, resource))
 			return object(verdict,
 			              "resource %s runs here as a stray (without its role), and "
 			              "the new file changes or removes the resource, so nothing "
@@ -320,6 +307,19 @@ static bool forgets_stray(const struct edit *edit, struct edit_verdict *verdict)
 			              "status is wrong, first set only stray = ignore",
 			              resource->name);
 	}
+	return false;
+}
+
+static bool forgets_stop(const struct edit *edit, struct edit_verdict *verdict)
+{
+	for (uint8_t i = 0; i < edit->before->resource_count; i++)
+		if (edit->owes_stop[i] &&
+		    !successor_can_stop(edit->after, &edit->before->resources[i]))
+			return object(verdict,
+			              "this host went down while resource %s was up, and the new "
+			              "file has no command to stop it: reload once the daemon has "
+			              "stopped it, which `failoverd status` shows",
+			              edit->before->resources[i].name);
 	return false;
 }
 
@@ -702,6 +702,7 @@ static struct edit_verdict judge_from(const struct edit *edit, unsigned objectio
 	    {EDIT_UNSAFE, changes_reservation_key},
 	    {EDIT_UNSAFE, outgrows_witness},
 	    {EDIT_UNSAFE, forgets_stray},
+	    {EDIT_UNSAFE, forgets_stop},
 	    {EDIT_UNSAFE, loses_identity},
 	    {EDIT_UNSAFE, drops_current_copies},
 	    {EDIT_UNSAFE, moves_data_in_use},

@@ -55,6 +55,8 @@ struct edit {
 	uint64_t unplaced; /* a bit for each role of `after` that no node could start */
 	/* For each resource of `before`: it is a stray on this host. */
 	bool is_stray[CONFIG_RESOURCES_MAX];
+	/* For each resource of `before`: this host went down with it, and owes its stop. */
+	bool owes_stop[CONFIG_RESOURCES_MAX];
 	/* For each resource of `after`: its program is missing on this host. */
 	bool lacks_program[CONFIG_RESOURCES_MAX];
 	bool has_dns_client; /* this host's system signs DNS updates; see exposure.h */

@@ -42,6 +42,7 @@ config_sources = files(
   'secret.c',
   'secret_places.c',
   'service.c',
+  'successor.c',
   'suggest.c',
   'text.c',
   'value.c',

@@ -2,7 +2,8 @@
 /*
  * The file `footprints` has a line for each resource: its name, the digest of its stop command, by
  * which it is found after a renaming, the letter of its work, and its containers, with "?" before a
- * suspect. The hand-over record lists the resources that were started since the host booted.
+ * suspect. The hand-over record lists the resources that were started or stopped since the host
+ * booted.
  */
 #include "daemon/resource/footprint.h"
 
@@ -12,16 +13,20 @@
 #include <string.h>
 
 #include "config/digest.h"
+#include "daemon/io/file.h"
 #include "daemon/io/handover.h"
 #include "daemon/io/writer.h"
 #include "daemon/resource/run_record.h"
 
 enum {
 	LINE_BYTES = NAME_BYTES + 32 + FOOTPRINT_CONTAINERS_MAX * (CONTAINER_NAME_BYTES + 1),
+	FILE_BYTES = CONFIG_RESOURCES_MAX * LINE_BYTES,
 	HOST_CONTAINERS_MAX = 1024,
 	/* A stop may seem to succeed while the engine does not answer yet, so one is no proof. */
 	OUTLIVED_MAX = 3,
 };
+
+static const char FILE_NAME[] = "footprints";
 
 /* The running containers of the host, as hashes of their names. */
 struct sighting {
@@ -138,28 +143,69 @@ static void save(struct footprints *footprints)
 	footprints->is_changed = false;
 }
 
-static void make_key(const struct footprint *footprint, char key[HANDOVER_KEY_BYTES])
+static void make_key(const char *name, char key[HANDOVER_KEY_BYTES])
 {
-	(void)snprintf(key, HANDOVER_KEY_BYTES, "started %s", footprint->config->name);
+	(void)snprintf(key, HANDOVER_KEY_BYTES, "started %s", name);
 }
 
-static void take_line(struct footprints *footprints, const char *line)
-{
-	char name[CONTAINER_NAME_BYTES + 1], work;
+/* A line of the file. */
+struct line {
+	char name[NAME_BYTES];
 	uint64_t digest;
+	enum footprint_work work;
+	const char *containers;
+};
+
+/* Reads the next line of the text, which it cuts into lines. Returns false at the end. */
+static bool next_line(char **text, struct line *line)
+{
+	static_assert(NAME_BYTES == 32, "the format below fits");
+	for (char *end; (end = strchr(*text, '\n')) != NULL;) {
+		const char *begin = *text;
+		char work;
+		int used = 0;
+		*end = '\0';
+		*text = end + 1;
+		if (sscanf(begin, "%31s %16" SCNx64 " %c%n", line->name, &line->digest, &work,
+		           &used) != 3)
+			continue;
+		line->work = work == WORK_NONE || work == WORK_PROCESSES ? (enum footprint_work)work
+		                                                         : WORK_ANY;
+		line->containers = begin + used;
+		return true;
+	}
+	return false;
+}
+
+static bool has_run_record(const char *run_dir, const char *name)
+{
+	return run_record_find(run_dir, "script", name, &(struct run_record){0}, NULL) == CODE_OK;
+}
+
+/* Returns whether work that the file lists under this name is from before the host booted. */
+static bool is_of_earlier_boot(const char *run_dir, struct handover *handover, const char *name)
+{
+	char key[HANDOVER_KEY_BYTES];
+	make_key(name, key);
+	return !has_run_record(run_dir, name) &&
+	       !handover_get(handover, HANDOVER_STRAYS, key, &(char){0}, 1);
+}
+
+static void take_line(struct footprints *footprints, const struct line *line)
+{
+	char name[CONTAINER_NAME_BYTES + 1];
 	int used = 0;
-	static_assert(CONTAINER_NAME_BYTES == 64 && NAME_BYTES <= 65, "the formats below fit");
-	if (sscanf(line, "%64s %16" SCNx64 " %c%n", name, &digest, &work, &used) != 3)
-		return;
-	struct footprint *footprint = footprint_find(footprints, name);
+	static_assert(CONTAINER_NAME_BYTES == 64, "the format below fits");
+	struct footprint *footprint = footprint_find(footprints, line->name);
 	for (unsigned f = 0; footprint == NULL && f < footprints->count; f++)
-		if (digest_stop(footprints->all[f].config) == digest)
+		if (digest_stop(footprints->all[f].config) == line->digest &&
+		    footprints->all[f].work == WORK_NONE)
 			footprint = &footprints->all[f];
 	if (footprint == NULL)
 		return;
-	footprint->work =
-	    work == WORK_NONE || work == WORK_PROCESSES ? (enum footprint_work)work : WORK_ANY;
-	for (line += used; sscanf(line, "%64s%n", name, &used) == 1; line += used)
+	footprint->work = line->work;
+	memcpy(footprint->stored_as, line->name, NAME_BYTES);
+	for (const char *at = line->containers; sscanf(at, "%64s%n", name, &used) == 1; at += used)
 		add(footprints, footprint, name + (name[0] == '?'), name[0] == '?');
 }
 
@@ -168,35 +214,45 @@ static void take_line(struct footprints *footprints, const char *line)
 static void judge_work(struct footprints *footprints, struct footprint *footprint)
 {
 	const struct resource_context *context = footprints->context;
-	char key[HANDOVER_KEY_BYTES];
-	struct run_record record;
-	if (footprint->work == WORK_NONE ||
-	    run_record_find(context->run_dir, "script", footprint->config->name, &record, NULL) ==
-	        CODE_OK)
+	const char *name = footprint->stored_as;
+	if (footprint->work == WORK_NONE)
 		return;
-	make_key(footprint, key);
-	footprint->owes_stop =
-	    !footprint->config->everywhere &&
-	    !handover_get(context->handover, HANDOVER_STRAYS, key, &(char){0}, 1);
+	footprint->owes_stop = !footprint->config->everywhere &&
+	                       is_of_earlier_boot(context->run_dir, context->handover, name);
 	if (!footprint->owes_stop)
-		footprint_set_work(footprints, footprint, WORK_NONE);
+		footprint_set_work(footprints, footprint,
+		                   has_run_record(context->run_dir, name) ? footprint->work
+		                                                          : WORK_NONE);
 }
 
 static enum code load(struct footprints *footprints, struct error *error)
 {
-	char *text = writer_load(footprints->writer, CONFIG_RESOURCES_MAX * LINE_BYTES, NULL);
+	char *text = writer_load(footprints->writer, FILE_BYTES, NULL), *rest = text;
 	if (text == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
-	for (char *line = text, *end; (end = strchr(line, '\n')) != NULL; line = end + 1) {
-		*end = '\0';
-		take_line(footprints, line);
-	}
+	for (struct line line; next_line(&rest, &line);)
+		take_line(footprints, &line);
 	free(text);
 	footprints->is_changed = false;
 	for (unsigned f = 0; f < footprints->count; f++)
 		judge_work(footprints, &footprints->all[f]);
 	(void)footprints_scan(footprints);
 	return CODE_OK;
+}
+
+void footprints_find_owed(const struct config *config, const char *state_dir, const char *run_dir,
+                          struct handover *handover, bool owes_stop[CONFIG_RESOURCES_MAX])
+{
+	char path[FILE_PATH_BYTES], *text = calloc(1, FILE_BYTES + 1), *rest = text;
+	size_t length = 0;
+	if (text != NULL && file_path(path, state_dir, FILE_NAME, NULL) == CODE_OK)
+		(void)file_read_own(path, (uint8_t *)text, FILE_BYTES, &length, NULL);
+	for (struct line line; text != NULL && next_line(&rest, &line);)
+		for (uint8_t i = 0; line.work != WORK_NONE && i < config->resource_count; i++)
+			if (strcmp(config->resources[i].name, line.name) == 0)
+				owes_stop[i] = !config->resources[i].everywhere &&
+				               is_of_earlier_boot(run_dir, handover, line.name);
+	free(text);
 }
 
 static bool has_footprint(const struct config *config, const struct config_resource *resource)
@@ -230,7 +286,7 @@ enum code footprints_open(struct footprints **footprints, const struct resource_
 	    .consequence = "after a power cut, a container of a role may return unnoticed",
 	    .context = made,
 	    .encode = encode};
-	enum code code = writer_open(&made->writer, state_dir, "footprints", &file, error);
+	enum code code = writer_open(&made->writer, state_dir, FILE_NAME, &file, error);
 	if (code == CODE_OK)
 		code = load(made, error);
 	if (code == CODE_OK)
@@ -320,13 +376,12 @@ bool footprints_scan(struct footprints *footprints)
 void footprint_set_work(struct footprints *footprints, struct footprint *footprint,
                         enum footprint_work work)
 {
-	struct handover *handover = footprints->context->handover;
 	char key[HANDOVER_KEY_BYTES];
-	make_key(footprint, key);
-	if (work == WORK_NONE)
-		handover_remove(handover, HANDOVER_STRAYS, key);
-	else
-		handover_put(handover, HANDOVER_STRAYS, key, "", 1);
+	make_key(footprint->config->name, key);
+	handover_put(footprints->context->handover, HANDOVER_STRAYS, key, "", 1);
+	/* A command that judges an edit reads the record as soon as the status shows the stop. */
+	if (footprint->owes_stop)
+		handover_flush(footprints->context->handover);
 	footprints->is_changed |= footprint->work != work;
 	footprint->work = work;
 	footprint->owes_stop = false;

@@ -33,6 +33,7 @@ enum footprint_phase { FOOTPRINT_IDLE, FOOTPRINT_STARTING, FOOTPRINT_UP, FOOTPRI
 
 struct footprint {
 	const struct config_resource *config;
+	char stored_as[NAME_BYTES]; /* the resource's name in the file, which an edit may change */
 	enum footprint_work work;
 	enum footprint_phase phase; /* the caller may switch between "starting" and "up" */
 	/* The resource may have been up when the host went down, and was not stopped since. */
@@ -49,6 +50,9 @@ enum code footprints_open(struct footprints **footprints, const struct resource_
                           const char *state_dir, struct error *error);
 /* The last change is still written before the event loop ends. Accepts NULL. */
 void footprints_close(struct footprints *footprints);
+/* Marks the resources of `config` whose stop is owed, from the files alone. Blocks. */
+void footprints_find_owed(const struct config *config, const char *state_dir, const char *run_dir,
+                          struct handover *handover, bool owes_stop[CONFIG_RESOURCES_MAX]);
 /* Returns the footprint of the resource with this name, or NULL. Accepts NULL. */
 struct footprint *footprint_find(const struct footprints *footprints, const char *name);
 

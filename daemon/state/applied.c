@@ -15,6 +15,7 @@
 #include "daemon/io/handover.h"
 #include "daemon/io/run_file.h"
 #include "daemon/platform/dns_client.h"
+#include "daemon/resource/footprint.h"
 #include "daemon/run/account.h"
 #include "daemon/state/keys.h"
 #include "daemon/state/store.h"
@@ -201,6 +202,7 @@ void edit_read_facts(struct edit *edit, const char *state_dir, const char *run_d
 	for (uint8_t i = 0; i < edit->before->resource_count; i++)
 		edit->is_stray[i] = handover_get(handover, HANDOVER_RUNNING_STRAYS,
 		                                 edit->before->resources[i].name, &(char){0}, 1);
+	footprints_find_owed(edit->before, state_dir, run_dir, handover, edit->owes_stop);
 	handover_close(handover);
 	edit->has_dns_client = dns_client_exists();
 	if (edit->before->setup.self != NO_MEMBER)
