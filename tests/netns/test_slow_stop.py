@@ -82,6 +82,43 @@ def test_a_daemon_that_exits_with_a_failed_stop_resets_the_host(make, tmp_path):
     ledger.cluster.power_off("alpha")
 
 
+def test_a_resource_that_never_started_resets_nothing(make, tmp_path):
+    """Its stop is only a precaution, and is killed here because it hangs."""
+    first = {"type": "process", "ready": "notify", "start_timeout": "10m"}
+    first["command"] = f"/bin/sh -c 'touch {tmp_path}/begun; exec sleep 1000'"
+    never = {"type": "script", "start": "/bin/true", "stop_timeout": "1s"}
+    never["stop"] = f"/bin/sh -c 'test ! -e {tmp_path}/hangs || sleep 1000'"
+    resources = {"first": first, "never": never}
+    (tmp_path / "hangs").touch()
+    cluster = make(timing="lan", roles=[Role("web", resources=resources)], settings=DEFAULTS)
+    cluster.start_all()
+    cluster.wait_log("alpha", "web: acquired")
+    cluster.wait_for((tmp_path / "begun").exists, "the first resource is starting")
+    cluster.isolate("alpha")
+    cluster.wait_log("alpha", "resource never: may still run here")
+    cluster.wait_log("beta", "web: acquired")
+    assert cluster.members["alpha"].host.is_on()
+    (tmp_path / "hangs").unlink()
+    cluster.wait_log("alpha", "resource never: down after")
+
+
+def test_a_start_that_fails_half_way_is_covered_like_one_that_succeeds(make, tmp_path):
+    """As a script that mounts a disk for a program that then fails. Its stop gives up at the
+    missing program, and nothing tells the daemon that the disk is still mounted."""
+    app = {"type": "script", "stop": "/bin/false", "stop_timeout": "1s"}
+    app["start"] = f"/bin/sh -c 'touch {tmp_path}/$(uname -n); test $(uname -n) = beta'"
+    cluster = make(timing="lan", roles=[Role("web", resources={"app": app})], settings=DEFAULTS)
+    cluster.start_all()
+    cluster.wait_log("alpha", "resource app: may still run here")
+    alpha = expect_reset(cluster)
+    assert cluster.holds_for(6, lambda: alpha.host.is_on() and not (tmp_path / "beta").exists())
+    cluster.isolate("alpha")
+    cluster.wait_for((tmp_path / "beta").exists, "beta starts it", PATIENCE)
+    assert not alpha.host.is_on()
+    cluster.power_off("alpha")
+    cluster.power_off("beta")
+
+
 def test_a_stop_that_fails_until_shortly_before_its_timeout_resets_nothing(make, tmp_path):
     """As for a mount, which is busy until its user has stopped."""
     ledger = ledger_of(make, tmp_path, "11s")
