@@ -12,16 +12,20 @@
 #include "config/dns.h"
 #include "config/local.h"
 #include "config/option.h"
+#include "config/overlap.h"
 #include "config/probe.h"
 #include "config/resource_type.h"
 #include "config/role.h"
 #include "config/secret.h"
 
+enum risk { RISK_SECRET, RISK_UNSIGNED, RISK_CONTAINER, RISK_QUIET_STATUS };
+
 struct exposure {
 	enum section_kind kind;
 	uint8_t index;
 	const char *name; /* the section's name */
-	const char *key;  /* the key with the secret; NULL for unsigned DNS updates */
+	const char *key;  /* the key with the risk; NULL for RISK_UNSIGNED */
+	enum risk risk;
 };
 
 struct visit {
@@ -85,14 +89,50 @@ static bool is_signed(const struct config_resource *resource, bool has_dns_clien
 	return has_dns_client || resource->tsig_key[0] != '\0' || resource->keytab[0] != '\0';
 }
 
+static void visit_risk(const struct visit *visit, struct exposure place, const char *key,
+                       enum risk risk)
+{
+	place.key = key;
+	place.risk = risk;
+	visit->take(visit->context, &place);
+}
+
+static bool starts_container(const struct command *command)
+{
+	struct engine_use use = {0};
+	for (uint8_t i = 0; i < command->word_count; i++)
+		engine_use_add(&use, command_word(command, i));
+	return use.stage == ENGINE_STARTS;
+}
+
+/* `systemctl is-active` exits with 3 both for a stopped and a stopping unit; only its output tells
+ * them apart. */
+static bool is_quiet_status(const struct command *status)
+{
+	return command_has_word(status, "is-active") &&
+	       (command_has_word(status, "--quiet") || command_has_word(status, "-q"));
+}
+
+static void visit_overlaps(const struct visit *visit, struct exposure place)
+{
+	const struct config_resource *resource = &visit->config->resources[place.index];
+	if (overlap_is_accepted(visit->config, resource))
+		return;
+	if (resource->type == RESOURCE_PROCESS && starts_container(&resource->start))
+		visit_risk(visit, place, "command", RISK_CONTAINER);
+	if (resource->type == RESOURCE_SCRIPT && is_quiet_status(&resource->status))
+		visit_risk(visit, place, "status", RISK_QUIET_STATUS);
+}
+
 static void visit_resource(const struct visit *visit, uint8_t index)
 {
 	const struct config *config = visit->config;
 	const struct config_resource *resource = &config->resources[index];
-	const struct exposure place = {SECTION_RESOURCE, index, resource->name, NULL};
+	const struct exposure place = {SECTION_RESOURCE, index, resource->name, NULL, RISK_SECRET};
 	if (resource->type == RESOURCE_DNS && !resource->allows_unsigned &&
 	    !is_signed(resource, visit->has_dns_client) && is_sent_by(config, index, visit->sender))
-		visit->take(visit->context, &place);
+		visit_risk(visit, place, NULL, RISK_UNSIGNED);
+	visit_overlaps(visit, place);
 	if (config->allows_secret_arguments || resource->allows_secret_arguments)
 		return;
 	visit_keys(visit, place);
@@ -109,7 +149,7 @@ static void visit_resource(const struct visit *visit, uint8_t index)
 static void visit_fence(const struct visit *visit, uint8_t index)
 {
 	const struct config_fence *fence = &visit->config->fences[index];
-	const struct exposure place = {SECTION_FENCE, index, fence->name, NULL};
+	const struct exposure place = {SECTION_FENCE, index, fence->name, NULL, RISK_SECRET};
 	const char *name = NULL, *value;
 	while (strcmp(fence->agent, "command") == 0 && option_next(&fence->options, &name, &value))
 		visit_text(visit, place, name, value);
@@ -122,13 +162,13 @@ static void visit_all(const struct visit *visit)
 		visit_resource(visit, i);
 	if (config->allows_secret_arguments)
 		return;
-	visit_keys(visit, (struct exposure){SECTION_CLUSTER, 0, "", NULL});
+	visit_keys(visit, (struct exposure){SECTION_CLUSTER, 0, "", NULL, RISK_SECRET});
 	for (uint8_t i = 0; i < config->setup.role_count; i++)
-		visit_keys(visit,
-		           (struct exposure){SECTION_ROLE, i, config->setup.roles[i].name, NULL});
+		visit_keys(visit, (struct exposure){SECTION_ROLE, i, config->setup.roles[i].name,
+		                                    NULL, RISK_SECRET});
 	for (uint8_t i = 0; i < config->match_count; i++)
-		visit_keys(visit,
-		           (struct exposure){SECTION_MATCH, i, config->matches[i].name, NULL});
+		visit_keys(visit, (struct exposure){SECTION_MATCH, i, config->matches[i].name, NULL,
+		                                    RISK_SECRET});
 	for (uint8_t i = 0; i < config->fence_count; i++)
 		visit_fence(visit, i);
 }
@@ -138,7 +178,18 @@ static void describe(const struct exposure *exposure, struct error *why)
 	char title[SECTION_TITLE_BYTES];
 	(void)snprintf(title, sizeof title, "[%s%s%s]", section_word(exposure->kind),
 	               exposure->name[0] != '\0' ? " " : "", exposure->name);
-	if (exposure->key == NULL)
+	if (exposure->risk == RISK_CONTAINER)
+		(void)error_set(
+		    why, CODE_DENIED,
+		    "%s starts a container, which would outlive the process: use type = "
+		    "script with a stop command, or add `accept_overlap = yes` to %s",
+		    title, title);
+	else if (exposure->risk == RISK_QUIET_STATUS)
+		(void)error_set(why, CODE_DENIED,
+		                "%s takes a unit that is still stopping for down: remove --quiet "
+		                "from its status command, or add `accept_overlap = yes` to %s",
+		                title, title);
+	else if (exposure->risk == RISK_UNSIGNED)
 		(void)error_set(why, CODE_DENIED,
 		                "%s sends unsigned DNS updates, which anyone could forge: set "
 		                "tsig_key or keytab, or add `allow_unsigned = yes` to %s (for "
@@ -164,11 +215,9 @@ static void compare(void *context, const struct exposure *exposure)
 {
 	struct search *search = context;
 	const struct exposure *wanted = search->wanted;
-	search->is_found |= exposure->kind == wanted->kind &&
+	search->is_found |= exposure->kind == wanted->kind && exposure->risk == wanted->risk &&
 	                    strcmp(exposure->name, wanted->name) == 0 &&
-	                    (exposure->key == NULL || wanted->key == NULL
-	                         ? exposure->key == wanted->key
-	                         : strcmp(exposure->key, wanted->key) == 0);
+	                    (exposure->key == NULL || strcmp(exposure->key, wanted->key) == 0);
 }
 
 struct novelty {
@@ -212,7 +261,7 @@ static void list_if_of_host(void *context, const struct exposure *exposure)
 	const struct listing *listing = context;
 	struct error why;
 	describe(exposure, &why);
-	if (exposure->key == NULL)
+	if (exposure->risk == RISK_UNSIGNED)
 		listing->take(listing->context, why.text);
 }
 

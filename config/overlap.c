@@ -88,6 +88,59 @@ struct span overlap_reset_margin(struct span release)
 	return span_shorter(span_divided(release, 2), span_ms(RESET_MARGIN_MS));
 }
 
+/* --- commands whose work outlives them */
+
+static bool is_among(const char *list, const char *word, size_t length)
+{
+	for (const char *at = list; *at != '\0'; at += strspn(at, " ")) {
+		const size_t own = strcspn(at, " ");
+		if (own == length && memcmp(at, word, length) == 0)
+			return true;
+		at += own;
+	}
+	return false;
+}
+
+static void take_word(struct engine_use *use, const char *word, size_t length)
+{
+	size_t name = length;
+	while (name > 0 && word[name - 1] != '/')
+		name--;
+	if (use->stage == ENGINE_NONE &&
+	    is_among("docker docker-compose nerdctl podman podman-compose", word + name,
+	             length - name)) {
+		use->stage = ENGINE_NAMED;
+		use->is_podman = word[name] == 'p';
+	} else if (use->stage == ENGINE_NAMED && is_among("run start up", word, length)) {
+		use->stage = ENGINE_STARTS;
+	} else if (use->stage == ENGINE_NAMED && is_among("exec", word, length)) {
+		use->stage = ENGINE_NONE;
+	} else if (use->stage == ENGINE_STARTS && use->is_podman &&
+	           is_among("split disabled", word, length)) {
+		use->stage = ENGINE_NONE; /* with --cgroups, Podman stays in the caller's group */
+	}
+}
+
+void engine_use_add(struct engine_use *use, const char *text)
+{
+	static const char blanks[] = " \t\n'\";&|()=";
+	for (size_t length; *(text += strspn(text, blanks)) != '\0'; text += length) {
+		length = strcspn(text, blanks);
+		take_word(use, text, length);
+	}
+}
+
+bool overlap_is_accepted(const struct config *config, const struct config_resource *resource)
+{
+	if (resource->everywhere || resource->accepts_overlap || config->accepts_overlap)
+		return true;
+	const uint64_t roles = roles_listing(config, (uint8_t)(resource - config->resources));
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		if (set_has(roles, r) && config->setup.roles[r].node_count > 1)
+			return false;
+	return true;
+}
+
 /* --- rules */
 
 static bool release_is_too_short(const struct subject *on, struct evidence *evidence)

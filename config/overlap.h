@@ -38,6 +38,19 @@ void overlap_complete(struct config *config);
 /* Returns how long before the end of `release` a reset has to begin. */
 struct span overlap_reset_margin(struct span release);
 
+/* Returns whether a second copy of the resource is allowed, or cannot happen for want of a second
+ * node. Fencing does not count, because it plays no part in a planned move. */
+bool overlap_is_accepted(const struct config *config, const struct config_resource *resource);
+
+/* Follows the words of a command, to find out whether it has an engine start a container. Such a
+ * container outlives the command, even one that stays in the foreground. Begins as all zero. */
+struct engine_use {
+	enum { ENGINE_NONE, ENGINE_NAMED, ENGINE_STARTS } stage;
+	bool is_podman;
+};
+/* Adds one or more words, which may be a line for a shell. */
+void engine_use_add(struct engine_use *use, const char *text);
+
 /* Rules that refuse a release that cannot be kept, and a stop which is known to leave the resource
  * running. */
 extern const struct rule overlap_rules[];

@@ -43,6 +43,7 @@ static const struct type types[RESOURCE_TYPES] = {
                                    {"user", OPTIONAL},
                                    {"directory", OPTIONAL},
                                    {"environment", OPTIONAL},
+                                   {"accept_overlap", OPTIONAL},
                                    {"stop_signal", OPTIONAL},
                                    {"reload_signal", OPTIONAL},
                                    {"ready", OPTIONAL},

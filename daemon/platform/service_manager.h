@@ -85,6 +85,7 @@ struct service_view {
 	bool has_stop_command; /* the manager runs commands to stop the service */
 	/* By the service's definition, only a stop command ends its work; killing does not. */
 	bool needs_stop_command;
+	bool abandons_container; /* the service starts a container, and has no command to stop it */
 	/* The manager has lost the service's definition, and with it any stop command, while the
 	 * service was up. */
 	bool has_lost_commands;

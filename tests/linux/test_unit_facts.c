@@ -19,10 +19,10 @@ enum { DURING = 5000000, STOP_END = 6000000, AFTER = 7000000 };
 enum outcome { SUCCEEDS, FAILS, IS_KILLED, IS_KILLED_IGNORED, IS_SKIPPED };
 
 static const struct unit_command runs[] = {
-    [SUCCEEDS] = {0, 0, STOP, STOP_END, CLD_EXITED, 0, false},
-    [FAILS] = {0, 0, STOP, STOP_END, CLD_EXITED, 1, false},
-    [IS_KILLED] = {0, 0, STOP, STOP_END, CLD_KILLED, SIGTERM, false},
-    [IS_KILLED_IGNORED] = {0, 1, STOP, STOP_END, CLD_KILLED, SIGTERM, false},
+    [SUCCEEDS] = {0, 0, STOP, STOP_END, CLD_EXITED, 0, false, false},
+    [FAILS] = {0, 0, STOP, STOP_END, CLD_EXITED, 1, false, false},
+    [IS_KILLED] = {0, 0, STOP, STOP_END, CLD_KILLED, SIGTERM, false, false},
+    [IS_KILLED_IGNORED] = {0, 1, STOP, STOP_END, CLD_KILLED, SIGTERM, false, false},
     [IS_SKIPPED] = {0},
 };
 
@@ -37,12 +37,14 @@ static void add(struct unit_commands *commands, struct run run)
 	if (run.path == NULL)
 		return;
 	command.digest = digest_bytes(run.path, strlen(run.path));
+	command.is_kill = unit_program_is_kill(run.path, strlen(run.path));
 	unit_commands_add(commands, &command);
 }
 
 static const struct story {
 	const char *what;
 	bool may_still_run, remains, never_active, timed_out, forks, is_mixed, is_reset;
+	bool starts_container;
 	struct {
 		int code, status;
 		uint64_t ended;
@@ -101,6 +103,12 @@ static const struct story {
      .main = {CLD_EXITED, 143, AFTER}, .stop = {"/bin/stop", IS_SKIPPED}},
     {"client cannot be run", false, .main = {CLD_EXITED, 203, BEFORE},
      .stop = {"/bin/stop", IS_SKIPPED}},
+    {"server whose stop is a signal crashes", false, .main = {CLD_KILLED, SIGSEGV, BEFORE},
+     .stop = {"/bin/kill", IS_SKIPPED}},
+    {"server ends, its signal finds none", false, .main = {CLD_EXITED, 0, BEFORE},
+     .stop = {"kill", FAILS}},
+    {"container's client killed, ExecStopPost fails", true, .starts_container = true,
+     .main = {CLD_KILLED, SIGKILL, BEFORE}, .post = {"/usr/bin/docker", FAILS}},
     {"server without a stop command killed", false, .main = {CLD_KILLED, SIGKILL, BEFORE}},
     {"client exits with an error", true, .main = {CLD_EXITED, 137, BEFORE},
      .stop = {"/usr/bin/docker", IS_SKIPPED}},
@@ -126,6 +134,7 @@ START_TEST(a_failed_unit_may_still_run_unless_its_work_is_known_to_have_ended)
 	               story->is_mixed ? "mixed" : "control-group");
 	if (story->is_reset)
 		(void)snprintf(facts.active_state, sizeof facts.active_state, "inactive");
+	facts.start.any_starts_container = story->starts_container;
 	add(&facts.stop, story->stop);
 	add(&facts.stop_post, story->post);
 	unit_view(&facts, &view);

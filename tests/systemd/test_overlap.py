@@ -19,6 +19,19 @@ ExecStart=/bin/sleep infinity
 ExecStop=/bin/sh -c 'test -e /run/stuck && exit 1; sleep 6; rm /run/work'
 TimeoutStopSec=9
 """
+#: The second unit runs a stand-in for Docker's client; only its name matters.
+OTHER_UNITS = {
+    "signalled": "ExecStart=/bin/sleep infinity\nExecStop=/bin/kill $MAINPID\n",
+    "boxed": "ExecStart=/usr/bin/env /usr/local/bin/docker compose up\n",
+}
+OTHER_ROLE = """
+[role {0}]
+nodes = alpha, beta
+resources = {0}
+[resource {0}]
+type = service
+unit = {0}
+"""
 RESOURCES = {
     "guest": {"type": "service", "unit": "guest"},
     "disk": {
@@ -82,12 +95,60 @@ def test_the_cluster_is_healthy_without_a_key(cluster):
     assert "this host is reset by a reboot" in cluster.command("beta", "check")[1]
 
 
-def deploy(cluster, text):
+def switch(cluster, text):
     cluster.started_with.add(text)
     for member in cluster.members:
         cluster.containers[member].must("tee", "/etc/failoverd/failoverd.ini", text=text)
         cluster.must(member, "reload")
+
+
+def deploy(cluster, text):
+    switch(cluster, text)
     cluster.must("alpha", "status", "--wait")
+
+
+def install(cluster, unit, more=""):
+    for node in cluster.nodes:
+        shell = cluster.containers[node]
+        shell.must("tee", "/usr/local/bin/docker", text="#!/bin/sh\nexec sleep infinity\n")
+        shell.must("chmod", "755", "/usr/local/bin/docker")
+        text = "[Service]\n" + OTHER_UNITS[unit] + more
+        shell.must("tee", f"/etc/systemd/system/{unit}.service", text=text)
+        cluster.systemctl(node, "daemon-reload")
+
+
+def test_a_crashed_unit_whose_stop_is_a_signal_waits_for_no_operator(cluster):
+    text = cluster.configuration
+    install(cluster, "signalled")
+    deploy(cluster, text + OTHER_ROLE.format("signalled"))
+    owner = cluster.wait_up("signalled")
+    cluster.systemctl(owner, "kill", "--signal=SEGV", "signalled")
+    cluster.wait_for(lambda: cluster.status(owner).restarts("signalled") == 1, "a restart")
+    cluster.must(owner, "status", "--wait")
+    deploy(cluster, text)
+
+
+def test_a_unit_that_would_leave_its_container_does_not_start(cluster):
+    text, role = cluster.configuration, OTHER_ROLE.format("boxed")
+    refusal = "boxed.service would leave its container running: give it an ExecStop=, or add"
+    install(cluster, "boxed")
+    switch(cluster, text + role)
+    assert refusal in " ".join(cluster.command("beta", "check")[1].split())
+    cluster.wait_for(
+        lambda: "boxed failed on every node" in cluster.command("alpha", "status")[1],
+        "every node has refused it",
+        PATIENCE,
+    )
+    for node in cluster.nodes:
+        assert cluster.systemctl(node, "show", "-P", "ExecMainPID", "boxed").strip() == "0"
+
+    switch(cluster, text + role + "accept_overlap = yes\n")
+    cluster.must("alpha", "clear", "boxed")
+    cluster.wait_up("boxed", timeout=PATIENCE)
+    install(cluster, "boxed", "ExecStop=/bin/true\n")
+    deploy(cluster, text + role)
+    cluster.must("alpha", "restart", "boxed")
+    deploy(cluster, text)
 
 
 def takeover_s(cluster):

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "config/command.h"
+#include "config/overlap.h"
 #include "config/print.h"
 #include "config/replicated.h"
 #include "config/resource_type.h"
@@ -29,14 +30,6 @@
 
 /* --- scripts */
 
-/* Returns whether the status command is `systemctl is-active --quiet`. That command exits with 3
- * both for a stopped and a stopping unit; only its output tells them apart. */
-static bool is_quiet_status(const struct command *status)
-{
-	return command_has_word(status, "is-active") &&
-	       (command_has_word(status, "--quiet") || command_has_word(status, "-q"));
-}
-
 static void check_stop(struct check *check, const struct config_resource *resource)
 {
 	char row[ROW_BYTES];
@@ -49,10 +42,6 @@ static void check_stop(struct check *check, const struct config_resource *resour
 		              "exits with 0 proves that it is down, and only what its start leaves "
 		              "running is watched: add `status = COMMAND` to [resource %s]",
 		              resource->name);
-	else if (is_quiet_status(&resource->status))
-		check_warning(check, row,
-		              "with --quiet, a systemd unit that is still stopping seems to be "
-		              "down: remove --quiet from the status command");
 }
 
 static void check_script(struct check *check, const struct config_resource *config)
@@ -266,18 +255,19 @@ static bool limits_assembly(const char *path)
 	return limits;
 }
 
-/* The status does not repeat this warning, because mdadm may have other configuration files. */
 static void check_assembly(const struct agent *agent)
 {
 	const char *name = agent->resource->agent;
 	if ((strcmp(name, "ocf:heartbeat:mdraid") == 0 ||
 	     strcmp(name, "ocf:heartbeat:Raid1") == 0) &&
-	    !agent->check->is_periodic && !limits_assembly("/etc/mdadm/mdadm.conf") &&
-	    !limits_assembly("/etc/mdadm.conf"))
-		check_warning(
+	    !overlap_is_accepted(agent->check->config, agent->resource) &&
+	    !limits_assembly("/etc/mdadm/mdadm.conf") && !limits_assembly("/etc/mdadm.conf"))
+		check_unsafe(
 		    agent->check, agent->row,
 		    "udev may assemble the RAID array here while another node uses it: put AUTO "
-		    "-all into mdadm.conf, and list only this host's own arrays there");
+		    "-all into mdadm.conf, and list only this host's own arrays there; or add "
+		    "`accept_overlap = yes` to [resource %s]",
+		    agent->resource->name);
 }
 
 /* Checks the systemd unit of the service that the agent runs. Packages enable their units, and the

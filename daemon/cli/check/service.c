@@ -592,9 +592,13 @@ static void check_stoppable(const struct unit *unit)
 	const struct config *config = unit->check->config;
 	const char *name = unit->title.text;
 	struct service_view view;
+	const bool is_known = look_up_unit(name, &view);
 
-	if (look_up_unit(name, &view) && view.defect != NULL)
+	if (is_known && view.defect != NULL)
 		check_missing(unit->check, unit->row, "%s: %s", name, view.defect);
+	if (is_known && view.abandons_container && !overlap_is_accepted(config, resource))
+		check_missing(unit->check, unit->row, SERVICE_ABANDONS_FORMAT, name,
+		              resource->name);
 	/* Only on Windows, where no watchdog covers the death of the daemon. */
 	if (!service_can_be_killed(name) && unit_type_of(name) != UNIT_MOUNT &&
 	    !resource->everywhere && !resource->accepts_overlap && !config->accepts_overlap &&

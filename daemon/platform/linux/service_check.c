@@ -15,6 +15,7 @@
 
 #include "config/command.h"
 #include "config/config.h"
+#include "config/overlap.h"
 #include "config/text.h"
 #include "daemon/platform/linux/spawn.h"
 #include "daemon/platform/linux/systemd_unit.h"
@@ -175,15 +176,13 @@ static bool runs_command(const char *line, const struct command *command)
 	return strstr(line, expected) != NULL;
 }
 
-/* Returns whether `line`, as for runs_program, starts a container outside the unit's control group.
- * Podman stays inside with --cgroups split or disabled. */
+/* Returns whether `line`, as for runs_program, starts a container outside the unit's control
+ * group. */
 static bool runs_container_outside(const char *line)
 {
-	if (strstr(line, "/podman ; argv") != NULL)
-		return strstr(line, " run ") != NULL && strstr(line, "split") == NULL &&
-		       strstr(line, "disabled") == NULL;
-	return strstr(line, "/docker ; argv") != NULL ||
-	       strstr(line, "/docker-compose ; argv") != NULL;
+	struct engine_use use = {0};
+	engine_use_add(&use, line);
+	return use.stage == ENGINE_STARTS;
 }
 
 /* --- the answer: blocks of KEY=VALUE with a blank line between them */

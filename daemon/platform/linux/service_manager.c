@@ -19,6 +19,7 @@
 #include <unistd.h>
 
 #include "config/digest.h"
+#include "config/overlap.h"
 #include "config/service.h"
 #include "daemon/platform/linux/cgroup.h"
 #include "daemon/platform/linux/procfs.h"
@@ -67,13 +68,17 @@ static int take_words(const struct sd_bus_api *api, sd_bus_message *message,
                       struct unit_command *command)
 {
 	uint64_t *digest = &command->digest;
+	struct engine_use use = {0};
 	const char *word = "";
 	int result = api->message_read(message, "s", &word);
 	command->is_kill = unit_program_is_kill(word, strlen(word));
 	if (result > 0)
 		result = api->message_enter_container(message, 'a', "s");
-	for (*digest = 0; result > 0; result = api->message_read(message, "s", &word))
+	for (*digest = 0; result > 0; result = api->message_read(message, "s", &word)) {
 		*digest = *digest * 31 + digest_bytes(word, strlen(word));
+		engine_use_add(&use, word);
+	}
+	command->starts_container = use.stage == ENGINE_STARTS;
 	return result < 0 ? result : api->message_exit_container(message);
 }
 
@@ -430,6 +435,7 @@ static enum code add_triggered(struct service_manager *manager, struct service_v
 	memcpy(view->triggered, manager->triggered.name, sizeof view->triggered);
 	view->needs_stop_command = manager->triggered.needs_stop_command;
 	view->has_stop_command = false;
+	view->abandons_container = manager->triggered.abandons_container;
 	view->stop_timeout = manager->triggered.stop_timeout;
 	return CODE_OK;
 }

@@ -193,6 +193,18 @@ static void write_reason(const struct unit_facts *facts, char *text, size_t size
 
 /* --- whether a unit that has ended is down */
 
+/* Returns whether the commands do more than to send a signal. */
+static bool do_work(const struct unit_commands *commands)
+{
+	return commands->count > (commands->first[0].is_kill ? 1u : 0u);
+}
+
+static bool abandons_container(const struct unit_facts *facts)
+{
+	return facts->start.any_starts_container && !do_work(&facts->stop) &&
+	       !do_work(&facts->stop_post);
+}
+
 /* Returns whether only the unit's stop command ends its work. A unit with ExecStop= needs it,
  * except for a classic daemon: that forks, its unit asks systemd to kill all that the main process
  * leaves, and its ExecStop= only makes the stop graceful. So does a mere signal. */
@@ -204,7 +216,9 @@ static bool needs_stop_command(const struct unit_facts *facts)
 		return strcmp(facts->sub_state, "exited") == 0;
 	if (facts->remains)
 		return facts->stop.count + facts->stop_post.count > 0;
-	return facts->stop.count > (facts->stop.first[0].is_kill ? 1u : 0u) &&
+	if (facts->start.any_starts_container)
+		return !abandons_container(facts);
+	return do_work(&facts->stop) &&
 	       (strcmp(facts->type, "forking") != 0 || strcmp(facts->kill_mode, "mixed") != 0);
 }
 
@@ -222,6 +236,7 @@ void unit_commands_add(struct unit_commands *commands, const struct unit_command
 	if (commands->count < UNIT_COMMANDS_MAX)
 		commands->first[commands->count] = *command;
 	commands->count++;
+	commands->any_starts_container |= command->starts_container;
 	if (command->began == 0)
 		return;
 	commands->have_run = true;
@@ -337,6 +352,7 @@ void unit_view(const struct unit_facts *facts, struct service_view *view)
 	    .stop_record = stop_record_of(facts),
 	    .has_stop_command = facts->stop.count + facts->stop_post.count > 0,
 	    .needs_stop_command = needs_stop_command(facts),
+	    .abandons_container = abandons_container(facts),
 	    .has_lost_commands = unit_has_lost_commands(facts),
 	    .is_reloading = strcmp(facts->active_state, "reloading") == 0,
 	    .stop_failure = stop_failure_of(facts),

@@ -24,6 +24,7 @@ struct unit_command {
 	uint64_t began, ended; /* in microseconds; 0 if the command has not begun or ended */
 	int32_t code, status;  /* how the command ended, like main_code and main_status */
 	bool is_kill;          /* the program is kill(1) */
+	bool starts_container; /* see struct engine_use */
 };
 
 /* All commands of one of a unit's settings, such as ExecStop=. */
@@ -32,7 +33,7 @@ struct unit_commands {
 	struct unit_command first[UNIT_COMMANDS_MAX];
 	bool have_run;   /* the commands ran in the unit's last run; a daemon-reload forgets this */
 	bool any_failed; /* a command failed, and its failure is not ignored */
-	bool any_killed, any_succeeded;
+	bool any_killed, any_succeeded, any_starts_container;
 };
 
 /* A unit's properties, as in org.freedesktop.systemd1(5). "" and 0 mean that a property was not
@@ -80,9 +81,9 @@ const struct unit_property *unit_property_find(const char *name);
  * systemd reports them. */
 void unit_update(struct unit_facts *facts);
 
-/* Adds one command to `commands`, which must start as all zero. */
 /* Returns whether the path, which has this length, is that of kill(1). */
 bool unit_program_is_kill(const char *path, size_t length);
+/* Adds one command to `commands`, which must start as all zero. */
 void unit_commands_add(struct unit_commands *commands, const struct unit_command *command);
 
 bool unit_is_frozen(const struct unit_facts *facts);

@@ -39,7 +39,7 @@ static void expect(struct resource *resource, struct span limit)
 
 static_assert(MANAGED_WORD_BYTES + sizeof SERVICE_GRACE_VARIABLE "=9223372036854775807" +
                       sizeof SERVICE_KILL_VARIABLE "=0" + sizeof SERVICE_DUE_VARIABLE "=1" +
-                      sizeof SERVICE_RESERVE_VARIABLE "=1" +
+                      sizeof SERVICE_RESERVE_VARIABLE "=1" + sizeof SERVICE_SINGLE_VARIABLE "=1" +
                       sizeof SERVICE_COVERED_VARIABLE "=9223372036854" <=
                   TASK_KIND_BYTES,
               "the variables fit");
@@ -71,6 +71,9 @@ static void add_variables(struct task_environment *environment, const struct scr
 	    overlap_matters_anywhere(task->resource->context->config, task->resource->config))
 		task_environment_add(environment, SERVICE_COVERED_VARIABLE "=%" PRId64,
 		                     task->resource->unit_stop.ns / 1000000);
+	if (task->which == COMMAND_START &&
+	    !overlap_is_accepted(task->resource->context->config, task->resource->config))
+		task_environment_add(environment, SERVICE_SINGLE_VARIABLE "=1");
 	managed_list(&managed, task->resource->context->config, task->resource->config);
 	managed_format(&managed, word);
 	task_environment_add(environment, "%s", word);

@@ -287,11 +287,17 @@ static enum service_result verify_dependencies(struct service_manager *manager, 
 /* Returns false, with a message, if the service cannot be a resource as it is defined. */
 static bool is_usable(const char *name, const struct service_view *view)
 {
+	const char *resource = getenv("FAILOVERD_RESOURCE");
 	if (view->state == SERVICE_ABSENT)
 		(void)print_result(SERVICE_IS_DOWN, view->text);
 	else if (view->defect != NULL)
 		(void)printf("%s: %s\n", name, view->defect);
-	return view->state != SERVICE_ABSENT && view->defect == NULL && has_right_name(name, view);
+	else if (view->abandons_container && resource != NULL &&
+	         getenv(SERVICE_SINGLE_VARIABLE) != NULL)
+		(void)printf(SERVICE_ABANDONS_FORMAT "\n", name, resource);
+	else
+		return has_right_name(name, view);
+	return false;
 }
 
 /* Returns why the unit must not start without its drop-in, or NULL. */

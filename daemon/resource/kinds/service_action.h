@@ -46,8 +46,15 @@ enum { DUE_UNSEEN = 1, DUE_SEEN };
 /* This environment variable has the stop timeout, in milliseconds, that the role's release allows
  * for. A start that finds a longer one only reports it. It is not set if no release has to. */
 #define SERVICE_COVERED_VARIABLE "FAILOVERD_STOP_COVERED"
+/* This environment variable is set for a start if the service must never run on two nodes. */
+#define SERVICE_SINGLE_VARIABLE "FAILOVERD_SINGLE"
 /* This environment variable is set if nothing but the daemon is to start the service. */
 #define SERVICE_RESERVE_VARIABLE "FAILOVERD_RESERVE"
+
+/* Why a service with abandons_container does not start; takes the names of service and resource. */
+#define SERVICE_ABANDONS_FORMAT                                                                    \
+	"%s would leave its container running: give it an ExecStop=, or add `accept_overlap = "    \
+	"yes` to [resource %s]"
 
 /* Returns the stop timeout of a service that only its stop command can end, or 0 if killing its
  * processes is enough. */

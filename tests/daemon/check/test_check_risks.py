@@ -59,6 +59,31 @@ def test_kill_suffices_is_refused_for_a_container_outside_its_unit(host, command
     assert ("MISSING  app unit: killing the processes of app.service" in out) == is_risky, out
 
 
+SCRIPT = "type = script\nstart = /bin/true\nstop = /bin/true\nstatus = /bin/true is-active"
+
+
+@pytest.mark.parametrize(
+    "lines, is_risky",
+    [
+        ("type = process\ncommand = /usr/bin/env docker run --rm app", True),
+        ("type = process\ncommand = /bin/sh -c 'cd /srv && exec docker compose -f a up'", True),
+        ("type = process\ncommand = /usr/bin/env podman run --cgroups split app", False),
+        ("type = process\ncommand = /usr/bin/env docker exec app run", False),
+        (SCRIPT + " --quiet app", True),
+        (SCRIPT + " app", False),
+    ],
+)
+def test_a_command_that_can_leave_a_second_copy_is_refused_until_accepted(host, lines, is_risky):
+    advice = "or add `accept_overlap = yes` to [resource app]"
+    with_resource(host, lines)
+    rows = host.check().out.splitlines()
+    assert (
+        any(row.startswith("MISSING  configuration") and advice in row for row in rows) == is_risky
+    )
+    with_resource(host, lines, "accept_overlap = yes")
+    assert "MISSING  configuration" not in host.check().out
+
+
 def check_with_file(host, hidden, path, text):
     """Returns the output of `check` on a host whose directory `hidden` has only this file."""
     script = 'mount -t tmpfs tmpfs "$1"; mkdir -p "${2%/*}"; echo "$3" >"$2"; shift 3; exec "$@"'
@@ -72,10 +97,10 @@ def check_with_file(host, hidden, path, text):
 
 @pytest.mark.skipif(not os.path.exists("/usr/lib/ocf"), reason="resource-agents is not installed")
 @pytest.mark.parametrize("line, is_risky", [("# AUTO -all", True), ("AUTO +imsm -all", False)])
-def test_an_array_that_udev_may_assemble_is_warned_of(host, line, is_risky):
+def test_an_array_that_udev_may_assemble_is_refused(host, line, is_risky):
     with_resource(host, "type = ocf", "agent = ocf:heartbeat:mdraid")
     out = check_with_file(host, "/etc", "/etc/mdadm/mdadm.conf", line)
-    assert ("warning  app agent: udev may assemble the RAID array" in out) == is_risky, out
+    assert ("MISSING  app agent: udev may assemble the RAID array" in out) == is_risky, out
 
 
 @pytest.mark.parametrize("line, is_risky", [("", True), ("$errorActionPreference = 'Stop'", False)])
