@@ -8,7 +8,7 @@ install_subdir('postgres', install_dir: drivers_directory, exclude_directories: 
 install_data('mariadb', install_dir: drivers_directory, install_mode: 'rwxr-xr-x')
 install_subdir('maria', install_dir: drivers_directory, exclude_directories: '__pycache__')
 install_data('aside.py', 'certificate.py', 'unit.py', 'trees.py', install_dir: drivers_directory)
-install_data('reach.py', install_dir: drivers_directory)
+install_data('reach.py', 'seal.py', install_dir: drivers_directory)
 # Servers load these, so they must suit those programs, however ours are linked or instrumented.
 libraries = {
   'postgresql-shim': ['shim/commits.c', 'shim/settings.c', 'shim/sockets.c', 'preload/reach.c'],

@@ -518,10 +518,14 @@ static void advise_if_spared(struct copy *copy)
 {
 	const struct member *member = copy->settings->member;
 	const struct setup *setup = member->setup;
-	if (copy->role != ROLES_MAX && copy_is_spared(member, copy->role))
-		(void)snprintf(copy->detail, DETAIL_BYTES,
-		               "run `failoverd rebuild %s %s` to replace its user data",
-		               setup->roles[copy->role].name, setup->members[setup->self].name);
+	char text[DETAIL_BYTES] = "";
+	if (copy->role == ROLES_MAX || !copy_is_spared(member, copy->role))
+		return;
+	text_append(text, sizeof text, "run `failoverd rebuild %s %s` to replace its user data%s%s",
+	            setup->roles[copy->role].name, setup->members[setup->self].name,
+	            copy->detail[0] != '\0' ? "; " : "", copy->detail);
+	plain_make(text); /* the truncated text may end within a UTF-8 character */
+	memcpy(copy->detail, text, DETAIL_BYTES);
 }
 
 /* Counts an inconclusive `status`. The copy is reported unresponsive only after several, because

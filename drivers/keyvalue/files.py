@@ -10,6 +10,7 @@ import os
 
 import aside
 import driver
+from seal import Seal
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -69,7 +70,7 @@ class Head:
 
     def __init__(self, path: str) -> None:
         self.id: "str | None" = None
-        self.position, self.is_empty = 0, False
+        self.position, self.saved_at, self.is_empty = 0, 0, False
         #: True unless the snapshot is known to have no more than the driver's library.
         self.has_user_data = True
         with open(path, "rb") as self.file:
@@ -92,6 +93,7 @@ class Head:
             else:
                 name, value = self._string(), self._string()
                 self.position = int(value) if name == "repl-offset" else self.position
+                self.saved_at = int(value) if name == "ctime" else self.saved_at
         self.is_empty = code == END and not functions
         self.has_user_data = code != END or functions > bool(self.id)
 
@@ -268,6 +270,14 @@ class Files:
             head.position = 0
         return head
 
+    def seal(self) -> Seal:
+        """A backup may consist of only the log's directory, or of only the snapshot."""
+        try:
+            head = Head(self.snapshot)
+        except OSError:
+            return Seal(OWN, self.log_directory)
+        return Seal(OWN, self.log_directory, age=(head.saved_at << 64) + max(head.position, 0))
+
     def note_twins(self) -> None:
         if self._log():
             driver.write(TWINS, stamp(self.snapshot, *self._log()))
@@ -281,6 +291,7 @@ class Files:
     def set_aside(self, is_contained: bool) -> None:
         """Moves all data files aside. The files that a start would load are moved last.
         `is_contained` means that the primary is known to have all their writes."""
+        is_contained &= not self.seal().is_broken()
         driver.remove(TWINS)
         names = [self.snapshot, self.log_name, self.log_directory]
         names = [name for name in names[:: 1 if self.log() else -1] if os.path.lexists(name)]
@@ -300,3 +311,4 @@ class Files:
             for directory in (place, os.path.dirname(place), OWN, "."):
                 driver.sync(directory)
             driver.say(f"the former data is kept in {os.path.abspath(place)}")
+        self.seal().remove()

@@ -7,6 +7,7 @@ import time
 import aside
 import driver
 import reach
+import seal
 from driver import Failure
 
 from . import appending, drift, listening, overload, peers, position, tls
@@ -490,6 +491,8 @@ class Copy:
             position.note_ancestor(info)
             saves = is_loaded(info) and (saves or self.settings.appends)
             has_saved = self.server.shut_down(link, *["SAVE"] * saves)
+            if has_saved:  # the clock may have been set back, so the snapshot may look older
+                seal.Seal(OWN).remove()
             if has_saved and info["aof_last_write_status"] == "ok":
                 self.files.note_twins()
 
@@ -732,24 +735,23 @@ def main(product: str) -> None:
             copy = Copy(product)
         except (Failure, PermissionError) as failure:
             return {"state": "broken", "mode": "async", "detail": failure}
-        return {**copy.status(), **aside.status(OWN), "mode": "async"}
+        facts = {**copy.status(), **aside.status(OWN), "mode": "async"}
+        return seal.judged(facts, copy.files.seal)
 
     def verb(method: "Callable[[Copy], None]") -> "Callable[[], None]":
         return lambda: method(Copy(product))
 
-    driver.main(
-        {
-            "create": verb(Copy.create),
-            "start": verb(Copy.start),
-            "stop": verb(Copy.stop),
-            "follow": verb(Copy.follow),
-            "rebuild": verb(Copy.rebuild),
-            "promote": verb(Copy.promote),
-            "demote": verb(Copy.step_down),
-            "clear": verb(lambda _: aside.clear(OWN)),
-            "wait-for": lambda: None,
-            "checkpoint": lambda: None,
-        },
-        status,
-        peers.confirmed_tickets.clear,
-    )
+    verbs = {
+        "create": verb(Copy.create),
+        "start": verb(Copy.start),
+        "stop": verb(Copy.stop),
+        "follow": verb(Copy.follow),
+        "rebuild": verb(Copy.rebuild),
+        "promote": verb(Copy.promote),
+        "demote": verb(Copy.step_down),
+        "clear": verb(lambda _: aside.clear(OWN)),
+        "wait-for": lambda: None,
+        "checkpoint": lambda: None,
+    }
+    guarded = seal.guarded(verbs, lambda: Copy(product).files.seal())
+    driver.main(guarded, status, peers.confirmed_tickets.clear)

@@ -21,6 +21,7 @@ import os
 import aside
 import driver
 from driver import Failure
+from seal import Seal
 
 from . import programs
 from .mark import NONE, OWN, TEMPORARY, Mark, has_files
@@ -190,6 +191,7 @@ async def rebuild(
         ):
             aside.report(OWN, partial.term)
         partial.create()
+        Seal(OWN).remove()
         place, suffix = f"{OWN}/aside/{partial.term}", f"~{partial.position}"
         os.makedirs(place, exist_ok=True)
         position = await source.next_pass()

@@ -7,6 +7,7 @@ import sys
 
 import aside
 import driver
+import seal
 from driver import Failure
 
 from . import inventory, mark
@@ -184,19 +185,24 @@ def main() -> None:
 
         return verb
 
+    def own_seal() -> seal.Seal:
+        enter()
+        return seal.Seal(OWN)
+
+    verbs = {
+        "create": inside(create),
+        "start": inside(start),
+        "stop": inside(stop),
+        "follow": inside(order, "follow"),
+        "rebuild": inside(rebuild),
+        "promote": inside(order, "promote"),
+        "demote": inside(demote),
+        "clear": inside(aside.clear, OWN),
+        "wait-for": lambda: None,
+        "checkpoint": lambda: None,
+    }
     driver.main(
-        {
-            "create": inside(create),
-            "start": inside(start),
-            "stop": inside(stop),
-            "follow": inside(order, "follow"),
-            "rebuild": inside(rebuild),
-            "promote": inside(order, "promote"),
-            "demote": inside(demote),
-            "clear": inside(aside.clear, OWN),
-            "wait-for": lambda: None,
-            "checkpoint": lambda: None,
-        },
-        lambda: {**status(), **aside.status(OWN), "mode": "async"},
+        seal.guarded(verbs, own_seal),
+        lambda: seal.judged({**status(), **aside.status(OWN), "mode": "async"}, own_seal),
         lambda: os.chdir("/"),
     )

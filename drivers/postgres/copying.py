@@ -19,6 +19,7 @@ from postgres import slotfile, successor, timelines, upstream, wal
 from postgres.restore import SHUTDOWN, recover
 from postgres.server import SHUT_DOWN, SHUT_DOWN_IN_RECOVERY, environment, literal
 from postgres.storage import unused
+from seal import Seal
 from trees import is_mount_point, move_entry, sync_tree
 
 TYPE_CHECKING = False
@@ -261,6 +262,7 @@ def copy(server: "Server", primary: upstream.Primary, lock: int, keep: bool) -> 
             raise Failure(f"the data on {primary.node} has changed its id")
         if os.stat(new).st_mode & 0o027:  # a new file system's root is open to all
             os.chmod(new, 0o700)
+        Seal(new).remove()
         driver.write(f"{new}/{layout.SIGNAL}", "")
         server.configure(layout.AS_REPLICA, new)
         sync_tree(new)
@@ -356,6 +358,7 @@ def rewind(server: "Server", primary: upstream.Primary, lock: int) -> None:
         driver.remove(server.beside(layout.REWINDING))
     if not is_done or not has_begun:
         raise Failure("pg_rewind did not rewind the copy")
+    server.seal().remove()
     # The rewound data is consistent only after it has replayed newer WAL from the primary.
     driver.write(server.file(layout.SIGNAL), "")
     server.configure({**layout.AS_REPLICA, **primary.receiver_settings()})
@@ -402,7 +405,7 @@ def must_keep(server: "Server", primary: upstream.Primary) -> bool:
     it has watched, not one that an operator has put back."""
     if not server.is_whole() or primary.mismatch() or server.has(layout.WAS_KEPT):
         return True
-    return not driver.may_rewind() and has_own_commits(server, primary)
+    return server.seal().is_broken() or not driver.may_rewind() and has_own_commits(server, primary)
 
 
 def clear(server: "Server") -> None:

@@ -5,6 +5,7 @@ import os
 
 import driver
 from driver import Failure, param
+from seal import Seal
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -43,6 +44,7 @@ STOPPED_PRIMARY = "stopped-primary"  # `promote` may start the server
 WAITING = "waiting"
 REWINDING = "rewinding"  # the data is being changed in place; see storage.make_room
 MUST_KEEP = "keep\n"
+SEALS = "seals"  # a release that knows of seals has run on the node
 CONFIGURED = "configured"  # the node has run the role's data with its own configuration
 REBUILDING = "rebuilding"  # holds the port and version, which emptied data no longer shows
 UNARCHIVED = "unarchived"  # the last segment that a stopped primary could not archive
@@ -333,6 +335,17 @@ class Layout:
         nothing starts it without its recovery target."""
         mark = driver.read(self.file(ID), "").strip()
         return mark if mark and not self.is_being_restored() else None
+
+    def seal(self) -> Seal:
+        """Release 0.10.0 leaves the seal that it has copied from an upgraded primary."""
+        seal = Seal(self.data)
+        if os.path.exists(self.beside(CONFIGURED)) and not os.path.exists(self.beside(SEALS)):
+            try:
+                seal.remove()
+                driver.write(self.beside(SEALS), "")
+            except OSError:  # a full disk must not cost the status
+                pass
+        return seal
 
     def is_promoting(self) -> bool:
         """Returns whether a promotion is in progress, from before the server is asked until the

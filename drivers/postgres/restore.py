@@ -170,6 +170,7 @@ def catch_up(server: "Server", primary: "Primary") -> None:
     if timelines.ends(server) != primary.ends:
         raise Failure(f"the archive has another timeline {primary.timeline}")
     server.configure(layout.AS_REPLICA)
+    server.seal().remove()
     driver.write(server.file(layout.ID), primary.data_id + "\n")
     for name in (layout.RESTORING, layout.RECOVERY):
         driver.remove(server.file(name))

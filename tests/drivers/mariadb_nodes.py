@@ -113,8 +113,8 @@ class Node(loopback.Node):
         )
 
     def take_files(self, source):
-        """Of a stopped server."""
-        ignored = shutil.ignore_patterns(".failoverd")
+        """Of a stopped server. Without their seal, they do not count as a restored backup."""
+        ignored = shutil.ignore_patterns(".failoverd", "failoverd.seal")
         shutil.copytree(source, self.data, dirs_exist_ok=True, ignore=ignored)
         loopback.give(self.top, self.user)
 

@@ -336,6 +336,7 @@ def test_a_backup_has_less_than_was_durable_and_replaces_nothing_for_good(make):
     alpha.crash()
     shutil.rmtree(alpha.data)
     (alpha.top / "backup").rename(alpha.data)
+    (alpha.data / ".failoverd/failoverd.seal").unlink()  # which leaves only the position
     assert int(alpha.run("start")["position"]) < durable
     alpha.run("promote")
     beta.reaches("diverged")

@@ -376,7 +376,8 @@ def test_durable_survives_a_crash_and_shows_a_restored_backup(alpha, beta):
     beta.run("stop")
     beta.shell(f"rm -r {beta.data}")
     assert beta.status() == {"state": "empty"}
-    beta.shell(f"mv /var/lib/postgresql/backup {beta.data}")
+    # Only the position shows a backup without a seal, or a reverted file system.
+    beta.shell(f"mv /var/lib/postgresql/backup {beta.data}; rm {beta.data}/failoverd.seal")
     beta.run("start")
     assert int(beta.reaches("replica")["position"]) < durable
 

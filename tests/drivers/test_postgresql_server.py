@@ -96,12 +96,34 @@ def test_a_replica_keeps_what_a_restored_stopped_primary_overwrites(alpha, beta)
     beta.follow(alpha)
     alpha.insert(2)
     alpha.run("demote")
-    alpha.shell(f"rm -r {alpha.data}; tar xf /run/backup -C /")
+    alpha.shell(f"rm -r {alpha.data}; tar xf /run/backup -C / --exclude=failoverd.seal")
     bring_up(alpha)
     alpha.sql("CREATE TABLE ahead AS SELECT generate_series(1, 9999)")
     assert beta.follow(alpha)["state"] == "diverged"
     beta.join(alpha, MAY_REWIND="no")
     assert (beta.rows(), len(beta.kept())) == ("1", 1)
+
+
+@both_ends
+@pytest.mark.parametrize("node", ["the same", "reinstalled"])
+def test_a_backup_with_every_commit_is_recognized_and_kept(alpha, beta, node):
+    beta.run("stop")
+    lost = beta.data + f" {beta.data}.failoverd" * (node == "reinstalled")
+    beta.shell(f"tar cf /run/backup {beta.data}; rm -r {lost}; tar xf /run/backup -C /")
+    for _ in range(2):
+        facts = beta.status()
+        assert "id" not in facts and facts["user-data"] == "yes" and "restored" in facts["detail"]
+        assert beta.attempt("start") != 0
+    beta.join(alpha)
+    assert len(beta.kept()) == 1 and beta.status()["kept"] == "yes"
+
+
+@only_debian
+def test_a_seal_that_the_last_release_has_copied_shows_no_restore(alpha, beta):
+    beta.path("failoverd.seal").write_bytes(alpha.path("failoverd.seal").read_bytes())
+    assert "id" not in beta.status()
+    beta.shell(f"rm {beta.data}.failoverd/seals")
+    assert "id" in beta.status()
 
 
 @both_ends

@@ -566,6 +566,7 @@ def test_a_backup_has_less_than_was_durable(make):
     durable = int(beta.status()["durable"])
     beta.crash()
     (beta.data / "dump.rdb").write_bytes(backup)
+    (beta.data / "failoverd/failoverd.seal").unlink()  # which leaves only the position
     assert int(beta.restart()["position"]) < durable
 
 
@@ -584,6 +585,7 @@ def test_positions_outlast_crashes_and_show_a_restored_append_only_file(make):
     alpha.crash()
     shutil.rmtree(log)
     (alpha.top / "backup").rename(log)
+    (log / "failoverd.seal").unlink(missing_ok=True)  # which leaves only the position
     assert int(alpha.restart()["position"]) < position
 
 

@@ -350,6 +350,12 @@ def test_a_replica_that_crashes_before_it_has_saved_a_resynchronization_is_not_p
     assert store.items("alpha") == store.items("beta") == {0, 1}
 
 
+def rebuild_restored_copy(cluster, name, primary):
+    cluster.wait_up(ROLE, primary, seen_by=name, timeout=PATIENCE)
+    assert "it is a restored backup" in cluster.command(name, "status", ROLE)[1]
+    cluster.must(name, "rebuild", ROLE, name, timeout=PATIENCE)
+
+
 def test_a_directory_that_was_restored_from_a_backup_is_not_promoted(make):
     store = Directory(make).seed()
     cluster, backup = store.cluster, store.cluster.lab.directory / "backup"
@@ -362,6 +368,7 @@ def test_a_directory_that_was_restored_from_a_backup_is_not_promoted(make):
     shutil.rmtree(store.disk("alpha"))
     backup.rename(store.disk("alpha"))
     store.power_on("alpha")
+    rebuild_restored_copy(cluster, "alpha", "beta")
     assert store.wait_in_sync() == "beta"
     assert store.items("alpha") == store.items("beta") == {0, 1}
 
@@ -440,6 +447,7 @@ def test_a_restored_append_only_file_gives_way_to_the_newer_copy_after_a_cold_st
     cluster.power_on("w1")
     for name in cluster.nodes:
         store.power_on(name)
+    rebuild_restored_copy(cluster, "alpha", "beta")
     assert store.wait_in_sync() == "beta"
     store.wait_copied("alpha", 1)
 

@@ -2,6 +2,7 @@
 """Whatever an operator restores or reinstalls, no commit that is still on a disk is destroyed."""
 
 import shutil
+import subprocess
 
 import pytest
 
@@ -61,6 +62,16 @@ def wait_healthy(cluster):
             lambda: cluster.command(name, "status")[1],
             PATIENCE,
         )
+
+
+def rebuild_as_advised(cluster, name):
+    advice = f"`failoverd rebuild {ROLE} {name}` to replace its user data; it is a restored backup"
+    cluster.wait_for(
+        lambda: advice in cluster.command(name, "status", ROLE)[1],
+        lambda: cluster.command(name, "status", ROLE)[1],
+        PATIENCE,
+    )
+    cluster.must(name, "rebuild", ROLE, name, timeout=PATIENCE)
 
 
 def has_kept_rows(cluster, name, rows):
@@ -139,7 +150,7 @@ def test_a_witness_that_is_restored_with_join_promotes_no_stale_copy(cluster):
 
 @pytest.mark.parametrize("is_late", [True, False])
 def test_a_replica_outlasts_the_restore_of_its_primary(cluster, is_late):
-    """All states are as old as the backup of the data, so it is not below the floor."""
+    """All machines are reverted: the states are as old as the data, and no seal shows it."""
     backups = [back_up_state(cluster, name) for name in cluster.members]
     cluster.inside(
         "alpha",
@@ -162,6 +173,7 @@ def test_a_replica_outlasts_the_restore_of_its_primary(cluster, is_late):
         restore_state(backup)
     shutil.rmtree(cluster.data("alpha"))
     (cluster.disk("alpha") / "lib/backup").rename(cluster.data("alpha"))
+    (cluster.data("alpha") / "failoverd.seal").unlink()
     for name in ("alpha", "w1") if is_late else cluster.members:
         cluster.power_on(name)
     if not is_late:
@@ -212,8 +224,28 @@ def test_a_primary_that_is_restored_in_a_maintenance_gives_way_to_its_replica(cl
     )
 
     cluster.wait_up(ROLE, "beta", timeout=PATIENCE)
+    rebuild_as_advised(cluster, "alpha")
     assert cluster.wait_in_sync() == "beta" and cluster.count() == 100
     wait_problem(cluster, f"{KEPT} alpha", *cluster.members)
+
+
+def test_a_young_backup_is_neither_promoted_nor_brought_up_to_date(cluster):
+    """The backup is made after the last commit, so no position can show it."""
+    cluster.commit(100)
+    for name in ("w1", *cluster.nodes):
+        cluster.power_off(name)
+    data, backup = cluster.data("alpha"), cluster.disk("alpha") / "backup"
+    subprocess.run(["cp", "-a", data, backup], check=True)
+    shutil.rmtree(data)
+    backup.rename(data)
+    for name in "alpha", "w1":
+        cluster.power_on(name)
+    wait_problem(cluster, "waits for beta", "alpha")
+    assert cluster.holds_for(3 * cluster.promise, lambda: cluster.owner(ROLE, "alpha") is None)
+    cluster.power_on("beta")
+    cluster.wait_up(ROLE, "beta", timeout=PATIENCE)
+    rebuild_as_advised(cluster, "alpha")
+    assert cluster.wait_in_sync() == "beta" and has_kept_rows(cluster, "alpha", 100)
 
 
 def test_an_ordinary_takeover_rewinds_the_old_primary_even_after_a_reload(cluster):

@@ -80,6 +80,7 @@ def back_up(cluster, name):
 def restore(cluster, name):
     shutil.rmtree(data_of(cluster, name))
     (cluster.members[name].directory / "disk/backup").rename(data_of(cluster, name))
+    (data_of(cluster, name) / "failoverd.seal").unlink()  # which leaves only the position
 
 
 def empty(cluster, name):
