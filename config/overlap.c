@@ -90,35 +90,31 @@ struct span overlap_reset_margin(struct span release)
 
 /* --- commands whose work outlives them */
 
-static bool is_among(const char *list, const char *word, size_t length)
+static bool is_among(const char *const *list, const char *word, size_t length)
 {
-	for (const char *at = list; *at != '\0'; at += strspn(at, " ")) {
-		const size_t own = strcspn(at, " ");
-		if (own == length && memcmp(at, word, length) == 0)
-			return true;
-		at += own;
-	}
-	return false;
+	while (*list != NULL && (strlen(*list) != length || memcmp(*list, word, length) != 0))
+		list++;
+	return *list != NULL;
 }
 
 static void take_word(struct engine_use *use, const char *word, size_t length)
 {
+	static const char *const engines[] = {"docker", "docker-compose", "nerdctl",
+	                                      "podman", "podman-compose", NULL};
+	static const char *const starting[] = {"run", "start", "up", NULL};
+	static const char *const entering[] = {"exec", NULL};
+	/* With these values of --cgroups, Podman stays in the control group of its caller. */
+	static const char *const staying[] = {"split", "disabled", NULL};
 	size_t name = length;
 	while (name > 0 && word[name - 1] != '/')
 		name--;
-	if (use->stage == ENGINE_NONE &&
-	    is_among("docker docker-compose nerdctl podman podman-compose", word + name,
-	             length - name)) {
-		use->stage = ENGINE_NAMED;
-		use->is_podman = word[name] == 'p';
-	} else if (use->stage == ENGINE_NAMED && is_among("run start up", word, length)) {
+	if (use->stage == ENGINE_NONE && is_among(engines, word + name, length - name))
+		*use = (struct engine_use){ENGINE_NAMED, word[name] == 'p'};
+	else if (use->stage == ENGINE_NAMED && is_among(starting, word, length))
 		use->stage = ENGINE_STARTS;
-	} else if (use->stage == ENGINE_NAMED && is_among("exec", word, length)) {
+	else if ((use->stage == ENGINE_NAMED && is_among(entering, word, length)) ||
+	         (use->is_podman && is_among(staying, word, length)))
 		use->stage = ENGINE_NONE;
-	} else if (use->stage == ENGINE_STARTS && use->is_podman &&
-	           is_among("split disabled", word, length)) {
-		use->stage = ENGINE_NONE; /* with --cgroups, Podman stays in the caller's group */
-	}
 }
 
 void engine_use_add(struct engine_use *use, const char *text)

@@ -183,6 +183,26 @@ START_TEST(a_stray_may_be_renamed_but_not_removed)
 }
 END_TEST
 
+#define STOPPABLE "type = script\nstart = /bin/start\nstop = /bin/stop\n"
+
+START_TEST(an_owed_stop_may_be_renamed_or_mended_but_not_removed)
+{
+	begin(WEB "[resource app]\n" STOPPABLE,
+	      "[role web]\nnodes = alpha, beta\nresources = job\n" JOB);
+	edit.owes_stop[0] = true;
+	assert_refused(
+	    EDIT_UNSAFE,
+	    "this host went down while resource app was up, and the new file has no "
+	    "command to stop it: reload once the daemon has stopped it, which `failoverd "
+	    "status` shows");
+	load(&after,
+	     "[role web]\nnodes = alpha, beta\nresources = job\n[resource job]\n" STOPPABLE);
+	assert_accepted();
+	load(&after, WEB "[resource app]\ntype = script\nstart = /bin/start\nstop = /bin/mended\n");
+	assert_accepted();
+}
+END_TEST
+
 START_TEST(a_resource_that_changes_its_role_keeps_its_name_or_its_digest)
 {
 	begin(WEB APP, "[role shop]\nnodes = alpha, beta\nresources = job\n"
@@ -374,6 +394,7 @@ int main(void)
 	    a_witness_whose_vote_is_needed_must_have_room_for_a_new_role,
 	    a_retired_key_needs_force,
 	    a_stray_may_be_renamed_but_not_removed,
+	    an_owed_stop_may_be_renamed_or_mended_but_not_removed,
 	    a_resource_that_changes_its_role_keeps_its_name_or_its_digest,
 	    a_role_keeps_a_node_that_is_in_sync,
 	    seeded_data_keeps_its_role,

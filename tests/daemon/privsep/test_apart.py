@@ -195,17 +195,21 @@ def test_a_renamed_role_can_keep_its_account(lab):
 
 @pytest.mark.skipif(earlier.why_impossible() is not None, reason="0.10.0 cannot be built")
 def test_a_role_of_the_earlier_version_keeps_its_files_and_a_new_role_cannot_touch_them(lab):
-    as_earlier = ["sh", "-c", 'shift && exec "$0" "$@"', earlier.build()]
-    start(lab, SLEEPER, WEB, *as_earlier)
+    program = pathlib.Path(shutil.copy(earlier.build(), lab.path))
+    start(lab, SLEEPER, WEB, "sh", "-c", 'shift && exec "$0" "$@"', program)
     stored = lab.path / "open" / "stored"
     until((lab.path / "open" / "victim").exists, "the process runs")
     stored.chmod(0o600)
     advice = "add `user = failoverd-services` to keep it"
     assert advice in check(lab)
 
-    lab.alpha.kill()
-    lab.alpha.start(*WITH_ACCOUNT, lab.path / "passwd").ready()
+    program.unlink()
+    for name in ("failoverd", "failoverd-tools"):
+        shutil.copy(pathlib.Path(paths.FAILOVERD).with_name(name), lab.path)
+    reloaded = lab.alpha.command("reload", *lab.alpha.options())
+    assert reloaded.returncode == DONE, reloaded
     lab.owned("alpha")
+    assert stored.read_text() == "started\n", "the upgrade restarts nothing"
     assert owner_after_restart(lab) == ID
 
     edit(lab, "[role web]", SPIES + "[role web]")
