@@ -378,7 +378,7 @@ int main(int argc, char *argv[])
 	    a_program_that_refuses_makes_nothing_where_nothing_was,
 	};
 	bool is_managed;
-	if (guard_host_outlive_guard())
+	if (guard_watch_open() != NULL)
 		return 0;
 	struct guard_channel *channel = guard_channel_open(&is_managed);
 	if (channel != NULL)
