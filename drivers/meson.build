@@ -11,7 +11,8 @@ install_data('aside.py', 'certificate.py', 'unit.py', 'trees.py', install_dir: d
 install_data('reach.py', 'seal.py', install_dir: drivers_directory)
 # Servers load these, so they must suit those programs, however ours are linked or instrumented.
 libraries = {
-  'postgresql-shim': ['shim/commits.c', 'shim/settings.c', 'shim/sockets.c', 'preload/reach.c'],
+  'postgresql-shim': ['shim/commits.c', 'shim/settings.c', 'shim/unlogged.c',
+  'shim/sockets.c', 'preload/reach.c'],
   'libfailoverd-mariadb': ['preload/mariadb.c'],
   'libfailoverd-reach': ['preload/listeners.c', 'preload/reach.c'],
 }

@@ -17,7 +17,8 @@
     archive, fetch, restore: the WAL archive, and backups
     configuration, drift: the same settings on all nodes
     successor  safeguards that an upgrade must not drop
-    contents   user data, and unlogged tables
+    contents   user data
+    unlogged   unlogged tables
     logical, slotfile: logical slots
     pooler     PgBouncer
     storage    mount points and tablespaces

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What the files of a copy reveal about its contents: user data, and unlogged tables."""
+"""What the files of a copy reveal about its contents: whether it has user data."""
 
 import os
 
@@ -16,9 +16,6 @@ if TYPE_CHECKING:
 FIRST_USER_OID = 16384
 LARGE_OBJECTS = "2613"
 
-#: For each database directory, when it last changed, and whether it then had an unlogged table.
-_unlogged: dict[str, tuple[int, bool]] = {}
-
 
 def databases(server: "Server") -> list[str]:
     """Returns the directories with the files of tables, in all tablespaces."""
@@ -29,19 +26,6 @@ def databases(server: "Server") -> list[str]:
         if os.path.basename(version).startswith("PG_")
     ]
     return [path for space in (server.file("base"), *spaces) for path in layout.entries(space)]
-
-
-def has_unlogged_tables(server: "Server") -> bool:
-    """Returns whether there are unlogged tables, each of which has a file that ends in _init. Only
-    directories that have changed are listed again."""
-    known = dict(_unlogged)
-    _unlogged.clear()
-    for path in databases(server):
-        changed_at = os.stat(path).st_mtime_ns
-        if known.get(path, (0, False))[0] != changed_at:
-            known[path] = changed_at, any(name.endswith("_init") for name in layout.entries(path))
-        _unlogged[path] = known[path]
-    return any(has_any for _, has_any in _unlogged.values())
 
 
 def is_users(path: str) -> bool:

@@ -15,7 +15,7 @@ import aside
 import driver
 from driver import Failure, say
 from postgres import archive, configuration, layout, replica, restore, status, storage
-from postgres import slotfile, successor, timelines, upstream, wal
+from postgres import slotfile, successor, timelines, unlogged, upstream, wal
 from postgres.restore import SHUTDOWN, recover
 from postgres.server import SHUT_DOWN, SHUT_DOWN_IN_RECOVERY, environment, literal
 from postgres.storage import unused
@@ -149,6 +149,7 @@ def create(server: "Server") -> None:
         take_over(server)
         initialize(server)
     successor.check(server)
+    unlogged.check_new_data(server)
     take_over(server)
     if server.is_being_restored():
         restore.recover_to_target(server)

@@ -8,7 +8,7 @@ import time
 
 import driver
 from driver import Failure
-from postgres import access, contents, layout, logical
+from postgres import access, layout, logical, shim, unlogged
 from postgres.server import AT_LEAST, Progress, literal
 
 TYPE_CHECKING = False
@@ -79,9 +79,7 @@ def describe(server: "Server") -> "Description":
 
 def describe_primary(server: "Server") -> "Description":
     """Adds what a move would destroy without the administrator's consent."""
-    is_accepted = driver.param("accept_unlogged_loss") == "yes"
-    is_at_risk = not is_accepted and contents.has_unlogged_tables(server)
-    return {**describe(server), "loss": {"unlogged": ""} if is_at_risk else {}}
+    return {**describe(server), "loss": {"unlogged": ""} if unlogged.are_at_risk(server) else {}}
 
 
 def obstacles_to_moves(description: "Description") -> set[tuple[str, str]]:
@@ -105,7 +103,7 @@ def await_news(server: "Server") -> None:
     new; the move is then refused. Also lets them synchronize the failover slots once more, so that
     a move brings back no slot that was dropped."""
     since, end = server.sql.value("SELECT extract(epoch FROM now())"), time.monotonic() + NEWS
-    if logical.following(server) or contents.has_unlogged_tables(server):
+    if logical.following(server) or unlogged.exist(server):
         publish(server, describe_primary(server))
         published_at = float(driver.read(server.beside(layout.NEW_SLOT), "-inf"))
         Progress(time.monotonic).until(lambda: not 0 <= time.monotonic() - published_at < NEWS)
@@ -133,7 +131,7 @@ def differences(own: "Description", primary: "Description") -> "Iterator[str]":
     """Yields a sentence for each difference from the primary. A value that only waits for a restart
     of the primary is not a difference, because a move is the way to put it in force."""
     if "unlogged" in primary["loss"]:
-        yield "a move empties unlogged tables: add `param.accept_unlogged_loss = yes`"
+        yield f"a move empties unlogged tables: add {shim.ACCEPT_UNLOGGED}"
     for rule, line in primary["rule"].items():
         if rule not in own["rule"]:
             yield f"pg_hba.conf lacks the rule in line {line} of the primary's"

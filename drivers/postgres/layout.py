@@ -34,6 +34,7 @@ ARCHIVE_GAP = "failoverd.archive-gap"  # segments that a primary lacked at its p
 RESTORING = "failoverd.restoring"  # outlasts recovery.signal, which PostgreSQL removes early
 BUNDLE = "failoverd.configuration"  # the configuration files: see configuration.py
 DESCRIPTION = "failoverd.primary"  # the primary's settings: see drift.py
+REFUSES_UNLOGGED = "failoverd.refuses-unlogged"  # see unlogged.py
 PINS = "failoverd.pinned"  # overrides postgresql.auto.conf: see drivers/shim/settings.c
 SIGNAL, RECOVERY = "standby.signal", "recovery.signal"
 # Files in the driver's directory beside the data, which belong to the node and are not copied.
@@ -499,6 +500,9 @@ class Layout:
     def store_password(self) -> None:
         os.makedirs(self.beside(), 0o700, exist_ok=True)
         driver.write(self.beside(PASSWORD), self.password_file())
+
+    def refuse_unlogged_tables(self) -> None:
+        driver.write(self.file(REFUSES_UNLOGGED), "See failoverd-postgresql(7).\n")
 
     def keep_replica(self) -> None:
         """Makes sure that a stopped server next starts as a replica."""

@@ -560,3 +560,5 @@ class Server(layout.Layout):
                 os.close(os.open(mark, os.O_CREAT, 0o600))  # no fsync: losing the mark is harmless
                 if not self.unarchived():
                     driver.remove(self.beside(layout.UNARCHIVED))
+                if driver.variable("REASON") == "restart":
+                    self.refuse_unlogged_tables()

@@ -16,6 +16,7 @@ LIBRARY = os.path.dirname(os.path.abspath(driver.__file__)) + "/postgresql-shim.
 # Files in the driver's directory beside the data.
 ADDRESSES = "addresses"
 MARK = "shim"  # identifies the last postmaster that has loaded the library
+ACCEPT_UNLOGGED = "`param.accept_unlogged_loss = yes`"
 WAY_OUT = (
     "repair the package failoverd-drivers, or add `param.shim = no` to accept that cancelled "
     "commits can be lost, and that the server listens on all addresses"
@@ -28,6 +29,10 @@ def is_wanted() -> bool:
 
 def allows_async_commits() -> bool:
     return param("accept_async_commit") == "yes"
+
+
+def allows_unlogged_tables() -> bool:
+    return param("accept_unlogged_loss") == "yes"
 
 
 def is_loaded(server: "Server") -> bool:
@@ -68,6 +73,8 @@ def prepare(server: "Server", variables: dict[str, str], is_private: bool) -> No
     variables["FAILOVERD_SHIM"] = server.beside()
     if allows_async_commits():
         variables["FAILOVERD_SHIM_ASYNC"] = "yes"
+    if allows_unlogged_tables():
+        variables["FAILOVERD_SHIM_UNLOGGED"] = "yes"
 
 
 def verify(server: "Server", lock: list[str]) -> None:
@@ -89,7 +96,15 @@ def renew_addresses(server: "Server") -> None:
 
 
 def warning(server: "Server") -> "str | None":
-    if is_loaded(server):
-        return reach.trouble(server.beside(ADDRESSES))
-    restart = f"run failoverd restart {driver.variable('ROLE')} --all-copies"
-    return f"a cancelled commit can be lost: {restart if is_wanted() else 'remove param.shim'}"
+    """Returns what is left to do for a server or data of version 0.10.0: see also unlogged.py. The
+    daemon shows only 159 bytes."""
+    will_refuse = not allows_unlogged_tables() and not server.has(layout.REFUSES_UNLOGGED)
+    if is_loaded(server) and not will_refuse:
+        return None
+    risk = "new unlogged tables" if is_loaded(server) else "a cancelled commit"
+    if not is_wanted():
+        return f"{risk} can be lost: remove param.shim"
+    first = f"; to use unlogged tables, first add {ACCEPT_UNLOGGED}" if will_refuse else ""
+    return (
+        f"{risk} can be lost: run failoverd restart {driver.variable('ROLE')} --all-copies{first}"
+    )

@@ -10,8 +10,8 @@ import time
 import driver
 import unit
 from driver import Failure
-from postgres import archive, configuration, contents, drift, layout, logical, pooler, preflight
-from postgres import shim, successor, timelines, upstream
+from postgres import archive, configuration, drift, layout, logical, pooler, preflight
+from postgres import shim, successor, timelines, unlogged, upstream
 from postgres.primary import repair_role
 
 TYPE_CHECKING = False
@@ -57,7 +57,7 @@ class Upkeep:
         self.fails_to_archive = False
 
     def cost_of_a_move(self) -> "str | None":
-        costs = ["empties unlogged tables"] if contents.has_unlogged_tables(self.server) else []
+        costs = ["empties unlogged tables"] if unlogged.exist(self.server) else []
         if lost := logical.staying(self.server):
             costs.append(f"loses the slot{'s' * (len(lost) > 1)} {', '.join(lost)}")
         return "a move " + " and ".join(costs) if costs else None
@@ -109,14 +109,16 @@ class Upkeep:
             if not (self.primary and self.primary.node == node and self.primary.sql.is_idle()):
                 self.primary = upstream.Primary(self.server, node)
                 self.primary.sql.seconds = ANSWER
-            description, horizon, gap = self.primary.read(
-                layout.DESCRIPTION, layout.ARCHIVED, layout.ARCHIVE_GAP
+            description, horizon, gap, refusal = self.primary.read(
+                layout.DESCRIPTION, layout.ARCHIVED, layout.ARCHIVE_GAP, layout.REFUSES_UNLOGGED
             )
         except Failure:
             self.primary = None
             return None
         driver.write(self.server.file(layout.DESCRIPTION), description)
         archive.write_gap(self.server, gap.split())
+        if refusal:
+            self.server.refuse_unlogged_tables()
         # A primary that has published nothing yet may still have a backlog.
         return horizon if description else None
 

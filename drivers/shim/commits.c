@@ -181,7 +181,6 @@ static void on_setting(int access, unsigned catalog, const char *name, int right
 
 void commits_protect(bool may_be_async)
 {
-	settings_verify();
 	allows_async = may_be_async;
 	next_report_hook = emit_log_hook;
 	emit_log_hook = on_report;

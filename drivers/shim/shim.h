@@ -26,6 +26,11 @@ enum {
 	PG_SET_FOR_GOOD = 0,
 	PG_SET_LOCAL = 1,
 	PG_RIGHT_TO_ALTER_SYSTEM = 1 << 13,
+	PG_AFTER_CREATION = 0,
+	PG_RELATIONS = 1259,
+	PG_TABLE = 'r',
+	PG_SEQUENCE = 'S',
+	PG_UNLOGGED = 'u',
 };
 
 /* The beginning of ErrorData. */
@@ -42,6 +47,7 @@ struct pg_client {
 	int socket;
 };
 
+typedef void pg_object_hook(int access, unsigned catalog, unsigned object, int column, void *more);
 typedef void pg_report_hook(struct pg_report *report);
 typedef void pg_setting_hook(int access, unsigned catalog, const char *name, int right, void *more);
 typedef void pg_utility_hook(void *statement, const char *text, bool is_read_only, int context,
@@ -59,10 +65,12 @@ PG_EXPORT char *application_name, *DataDir;
 PG_EXPORT struct pg_client *MyProcPort;
 PG_EXPORT volatile sig_atomic_t InterruptPending, ProcDiePending, QueryCancelPending;
 PG_EXPORT pg_report_hook *emit_log_hook;
+PG_EXPORT pg_object_hook *object_access_hook;
 PG_EXPORT pg_setting_hook *object_access_hook_str;
 PG_EXPORT pg_utility_hook *ProcessUtility_hook;
 
 PG_EXPORT pg_utility_hook standard_ProcessUtility;
+PG_EXPORT void CommandCounterIncrement(void);
 PG_EXPORT int CreateCommandTag(void *statement);
 PG_EXPORT const char *GetBackendTypeDesc(int type);
 PG_EXPORT const char *GetCommandTagName(int tag);
@@ -76,6 +84,9 @@ PG_EXPORT void SyncRepWaitForLSN(uint64_t position, bool is_commit);
 PG_EXPORT void errfinish(const char *file, int line, const char *function);
 PG_EXPORT int errmsg_internal(const char *format, ...);
 PG_EXPORT bool errstart(int level, const char *domain);
+PG_EXPORT char *get_rel_name(unsigned relation);
+PG_EXPORT char get_rel_persistence(unsigned relation);
+PG_EXPORT char get_rel_relkind(unsigned relation);
 PG_EXPORT void pg_usleep(long microseconds);
 PG_EXPORT int set_config_option(const char *name, const char *value, int context, int source,
                                 int action, bool changes, int level, bool is_reload);
@@ -96,3 +107,6 @@ void commits_protect(bool may_be_async);
 
 /* Ends a starting postmaster whose settings could let a commit pass without the replicas. */
 void settings_verify(void);
+
+/* Installs the hooks of unlogged.c, unless the loss is accepted. Call it after commits_protect. */
+void unlogged_refuse(void);

@@ -57,7 +57,9 @@ static bool begin(int socket, int backlog)
 		return false;
 	gateway = socket;
 	(void)snprintf(path, sizeof path, "%s/shim", getenv("FAILOVERD_SHIM"));
+	settings_verify();
 	commits_protect(getenv("FAILOVERD_SHIM_ASYNC") != NULL);
+	unlogged_refuse();
 	leave_environment();
 	const char *trouble = reach_follow();
 

@@ -259,12 +259,73 @@ def test_the_open_server_of_an_earlier_version_stays_open_until_it_is_told(alpha
     assert not logs_in(client, ADDRESSES["alpha"]) and "detail" not in alpha.status()
 
 
-@both_ends
-def test_unlogged_tables_make_the_replica_unready_until_their_loss_is_accepted(alpha, beta):
-    alpha.sql("CREATE UNLOGGED TABLE u AS SELECT 7")
-    assert "param.accept_unlogged_loss = yes" in problem(alpha, beta)
+ACCEPT_UNLOGGED = "`param.accept_unlogged_loss = yes`"
+#: The ways to get an unlogged table or sequence, given the table t and the sequence s.
+UNLOGGED = (
+    "CREATE UNLOGGED TABLE a (n serial PRIMARY KEY, word text)",
+    "CREATE UNLOGGED TABLE b AS SELECT 1",
+    "SELECT 1 INTO UNLOGGED c",
+    "EXPLAIN ANALYZE CREATE UNLOGGED TABLE d AS SELECT 1",
+    "CREATE SCHEMA e CREATE UNLOGGED TABLE e ()",
+    "DO $$ BEGIN EXECUTE 'CREATE UN' || 'LOGGED TABLE f ()'; END $$",
+    "CREATE TABLE g (n int) PARTITION BY LIST (n); CREATE UNLOGGED TABLE h PARTITION OF g DEFAULT",
+    "CREATE UNLOGGED SEQUENCE i",
+    "ALTER TABLE t SET UNLOGGED",
+    "alter sequence s set\n unlogged",
+)
+
+
+def refuses_unlogged(host, statement=UNLOGGED[0]):
+    return ACCEPT_UNLOGGED in host.submit("BEGIN", statement).communicate(timeout=60)[1]
+
+
+@every_version_after_ci
+def test_nothing_becomes_unlogged_until_the_loss_is_accepted(alpha):
+    alpha.sql("CREATE SEQUENCE s", "ALTER SEQUENCE s SET LOGGED", "CREATE TEMP TABLE brief ()")
+    assert [each for each in UNLOGGED if not refuses_unlogged(alpha, each)] == []
     alpha.variables["PARAM_accept_unlogged_loss"] = "yes"
+    restart(alpha)
+    alpha.sql(*UNLOGGED)
+
+
+@only_debian
+def test_a_seed_is_refused_until_the_loss_of_unlogged_tables_is_accepted(host):
+    alpha = host("alpha")
+    alpha.start_by_hand()
+    alpha.sql("CREATE UNLOGGED TABLE u AS SELECT 7")
+    assert alpha.attempt("create") != 0 and ACCEPT_UNLOGGED in alpha.output
+    assert alpha.sql("TABLE u") == "7" and "id" not in alpha.status()
+    alpha.run("create", PARAM_accept_unlogged_loss="yes")
+
+
+@both_ends
+def test_the_data_of_an_earlier_version_gets_unlogged_tables_until_its_restart(alpha, beta):
+    for each in alpha, beta:
+        each.path("failoverd.refuses-unlogged").unlink(missing_ok=True)
+        assert ACCEPT_UNLOGGED in each.status()["detail"]
+    alpha.sql("CREATE UNLOGGED TABLE u AS SELECT 7 AS n")
+    assert ACCEPT_UNLOGGED in problem(alpha, beta)
+    alpha.run("demote", REASON="restart")
+    bring_up(alpha)
+    assert refuses_unlogged(alpha)
+    alpha.sql("VACUUM FULL u", "ALTER TABLE u ALTER n TYPE text", "CREATE INDEX ON u (n)")
+    alpha.sql("TRUNCATE u", "INSERT INTO u VALUES (8)", "ALTER TABLE u SET LOGGED")
+    beta.follow(alpha)
+    until(lambda: not problem(alpha, beta) and "detail" not in beta.status(), "the replica")
+    alpha.crash()
+    beta.run("promote")
+    assert refuses_unlogged(beta)
+
+
+@both_ends
+def test_unlogged_tables_make_the_replica_unready_unless_their_loss_is_accepted(alpha, beta):
+    alpha.variables["PARAM_accept_unlogged_loss"] = "yes"
+    restart(alpha)
+    beta.follow(alpha)
+    alpha.sql("CREATE UNLOGGED TABLE u AS SELECT 7")
     assert not problem(alpha, beta)
+    del alpha.variables["PARAM_accept_unlogged_loss"]
+    assert ACCEPT_UNLOGGED in problem(alpha, beta)
 
 
 @only_debian

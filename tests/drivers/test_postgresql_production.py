@@ -82,6 +82,7 @@ def test_later_differences_make_a_replica_unready_until_they_are_mended(alpha, b
 def test_the_primary_names_what_a_move_would_lose(alpha):
     assert "detail" not in alpha.status()
     alpha.configure("wal_level = logical")
+    alpha.variables["PARAM_accept_unlogged_loss"] = "yes"
     restart(alpha)
     alpha.sql(
         "CREATE UNLOGGED TABLE u ()", "SELECT pg_create_logical_replication_slot('cdc', 'pgoutput')"

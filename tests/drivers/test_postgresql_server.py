@@ -67,6 +67,7 @@ def test_a_receiver_that_copies_the_awaited_name_is_ended_and_voids_the_wait(alp
 @every_version
 def test_a_seed_and_a_restart_keep_unlogged_tables(host):
     alpha, beta = host("alpha"), host("beta")
+    alpha.variables["PARAM_accept_unlogged_loss"] = "yes"
     alpha.start_by_hand()
     alpha.sql("CREATE UNLOGGED TABLE u AS SELECT 7", "CREATE TABLE t AS SELECT 1 AS n")
     alpha.run("create")
@@ -256,7 +257,10 @@ def test_the_resident_driver_keeps_one_connection_and_renews_it(alpha):
 
 
 @only_debian
-def test_a_slow_shutdown_for_a_restart_keeps_unlogged_tables(alpha):
+def test_a_slow_shutdown_for_a_restart_keeps_unlogged_tables(host):
+    alpha = host("alpha")
+    alpha.variables["PARAM_accept_unlogged_loss"] = "yes"
+    alpha.lead()
     alpha.sql("CREATE UNLOGGED TABLE u AS SELECT 7")
     writer = int(alpha.sql("SELECT pid FROM pg_stat_activity WHERE backend_type = 'walwriter'"))
     os.kill(writer, signal.SIGSTOP)

@@ -66,17 +66,27 @@ def test_an_upgrade_keeps_the_servers_and_their_clients_and_says_what_is_left_to
     def details():
         return [cluster.status(name).copy(ROLE, name)["detail"] or "" for name in cluster.nodes]
 
+    def check(name):
+        return " ".join(cluster.command(name, "check")[1].split())
+
     remedy = "failoverd restart db --all-copies"
     cluster.wait_for(lambda: all(remedy in each for each in details()), details, PATIENCE)
     assert cluster.wait_in_sync() == "alpha"
     assert on_all(cluster, "SELECT pg_postmaster_start_time()") == started
+    for name in cluster.nodes:
+        assert f"a cancelled commit can be lost: run {remedy}" in check(name)
+        assert "`param.accept_unlogged_loss = yes`" in check(name)
+    cluster.sql(brief := "BEGIN; CREATE UNLOGGED TABLE cache (); ROLLBACK")
     cluster.must("w1", *remedy.split()[1:], timeout=PATIENCE)
     cluster.wait_for(
         lambda: all(each.startswith("it listens on all addresses") for each in details()),
         details,
         PATIENCE,
     )
-    assert "`param.listen = *`" in " ".join(cluster.command("beta", "check")[1].split())
+    cluster.wait_for(lambda: all(remedy not in each for each in details()), details, PATIENCE)
+    assert "`param.listen = *`" in check("beta") and remedy not in check("beta")
+    with pytest.raises(LabError, match="param.accept_unlogged_loss = yes"):
+        cluster.sql(brief)
     assert on_all(cluster, "SELECT 1") == ["1", "1"] and cluster.ledger.violations(ADDRESS) == []
 
 
@@ -93,17 +103,27 @@ def test_commits_continue_without_the_replica_although_the_settings_have_a_mista
 
 def test_no_planned_step_empties_unlogged_tables_until_a_parameter_accepts_that(make):
     cluster = make(PostgresCluster).boot().seed()
-    cluster.sql("CREATE UNLOGGED TABLE cache AS SELECT 7")
-    assert cluster.command("w1", "move", ROLE, "beta", "--wait", timeout=PATIENCE)[0] != 0
-    for words in ("move", ROLE, "beta"), ("status", ROLE):
+    create = "CREATE UNLOGGED TABLE cache AS SELECT 7"
+
+    def accept(answer):
+        cluster.resource["param.accept_unlogged_loss"] = answer
+        cluster.write_configuration()
+        for name in cluster.members:
+            cluster.must(name, "reload", timeout=PATIENCE)
+
+    with pytest.raises(LabError, match="param.accept_unlogged_loss = yes"):
+        cluster.sql(create)
+    accept("yes")
+    assert cluster.wait_in_sync() == "alpha"
+    cluster.sql(create)
+    accept("no")
+    for words in ("status", ROLE), ("move", ROLE, "beta", "--dry-run"):
         wait_told(cluster, "param.accept_unlogged_loss = yes", *words)
+    assert cluster.command("w1", "move", ROLE, "beta", "--wait", timeout=PATIENCE)[0] != 0
     assert cluster.command("w1", "drain", "alpha")[0] != 0
     cluster.must("w1", "restart", ROLE, timeout=PATIENCE)
     assert cluster.sql("TABLE cache", "alpha") == ["7"]
-    cluster.resource["param.accept_unlogged_loss"] = "yes"
-    cluster.write_configuration()
-    for name in cluster.members:
-        cluster.must(name, "reload", timeout=PATIENCE)
+    accept("yes")
     assert cluster.wait_in_sync() == "alpha" and cluster.sql("TABLE cache") == ["7"]
     wait_told(cluster, "empties unlogged", "move", ROLE, "beta", "--dry-run")
     cluster.must("w1", "move", ROLE, "beta", "--wait", timeout=PATIENCE)
