@@ -96,8 +96,8 @@ static const struct shipped {
      {"data", "config"}},
     {"postgresql",
      "postgres",
-     "accept_async_commit, accept_unlogged_loss, bin, ca, config, data, initdb, listen, log, "
-     "options, pgbouncer, port, restore, shim, slot_limit, superuser, tls",
+     "accept_async_commit, accept_slot_loss, accept_unlogged_loss, bin, ca, config, data, initdb, "
+     "listen, log, options, pgbouncer, port, restore, shim, slot_limit, superuser, tls",
      {"data", "config"}},
     {"redis",
      "redis",

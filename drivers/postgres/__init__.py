@@ -19,7 +19,7 @@
     successor  safeguards that an upgrade must not drop
     contents   user data
     unlogged   unlogged tables
-    logical, slotfile: logical slots
+    logical, slotfile, consumers: logical slots
     pooler     PgBouncer
     storage    mount points and tablespaces
     cache      results that last until the configuration changes

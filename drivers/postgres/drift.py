@@ -8,7 +8,7 @@ import time
 
 import driver
 from driver import Failure
-from postgres import access, layout, logical, shim, unlogged
+from postgres import access, consumers, layout, logical, shim, unlogged
 from postgres.server import AT_LEAST, Progress, literal
 
 TYPE_CHECKING = False
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
     Description = dict[str, dict[str, str]]
 
-KINDS = "server", "setting", "filed", "rule", "mapping", "slot", "loss"
+KINDS = "server", "setting", "filed", "rule", "mapping", "slot", "consumer", "loss"
 #: Commands that let archive_mode be on before there is an archive.
 PLACEHOLDERS = ":", "cd .", "exit 0", "true", "/bin/true", "/usr/bin/true"
 #: The seconds within which a replica compares itself with a new description; see upkeep.py.
@@ -79,11 +79,19 @@ def describe(server: "Server") -> "Description":
 
 def describe_primary(server: "Server") -> "Description":
     """Adds what a move would destroy without the administrator's consent."""
-    return {**describe(server), "loss": {"unlogged": ""} if unlogged.are_at_risk(server) else {}}
+    return {
+        **describe(server),
+        "consumer": dict.fromkeys(consumers.names(server, known_consumers(server)), ""),
+        "loss": {"unlogged": ""} if unlogged.are_at_risk(server) else {},
+    }
+
+
+def known_consumers(server: "Server") -> list[str]:
+    return [*of_primary(server)["consumer"]]
 
 
 def obstacles_to_moves(description: "Description") -> set[tuple[str, str]]:
-    return {(kind, name) for kind in ("slot", "loss") for name in description[kind]}
+    return {(kind, name) for kind in ("slot", "consumer", "loss") for name in description[kind]}
 
 
 def publish(server: "Server", description: "Description") -> None:
@@ -99,11 +107,11 @@ def publish(server: "Server", description: "Description") -> None:
 
 
 def await_news(server: "Server") -> None:
-    """Gives the replicas time to report a slot that they lack, or an unlogged table, if either is
-    new; the move is then refused. Also lets them synchronize the failover slots once more, so that
-    a move brings back no slot that was dropped."""
+    """Gives the replicas time to learn of a new slot or unlogged table, which may refuse the move.
+    Also lets them synchronize the failover slots once more, so that a move brings back no slot that
+    was dropped."""
     since, end = server.sql.value("SELECT extract(epoch FROM now())"), time.monotonic() + NEWS
-    if logical.following(server) or unlogged.exist(server):
+    if consumers.names(server, ()) or unlogged.exist(server):
         publish(server, describe_primary(server))
         published_at = float(driver.read(server.beside(layout.NEW_SLOT), "-inf"))
         Progress(time.monotonic).until(lambda: not 0 <= time.monotonic() - published_at < NEWS)

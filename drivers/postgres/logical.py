@@ -50,18 +50,14 @@ def following(server: "Server") -> list[str]:
     return names(server, "failover") if is_supported(server) else []
 
 
+def is_local(server: "Server") -> str:
+    """Returns an SQL condition: the slot does not follow the role."""
+    return "NOT failover" if is_supported(server) else "true"
+
+
 def staying(server: "Server", condition: str = "true") -> list[str]:
     """Returns the slots that exist only on this node, other than the driver's own."""
-    is_local = "NOT failover" if is_supported(server) else "true"
-    return names(server, f"{is_local} AND slot_name !~ '^{slots.PREFIX}' AND {condition}")
-
-
-def lost_slot(server: "Server") -> "str | None":
-    """Returns a warning if a consumer's slot is lost, which the driver's WAL limit can cause."""
-    name = server.sql.value(f"""
-        SELECT slot_name FROM pg_replication_slots
-        WHERE wal_status = 'lost' AND slot_name !~ '^{slots.PREFIX}' ORDER BY 1""")
-    return name and f"the slot {name} is lost: drop it, and give its consumer a new copy"
+    return names(server, f"{is_local(server)} AND slot_name !~ '^{slots.PREFIX}' AND {condition}")
 
 
 def protect_subscriptions(server: "Server") -> "str | None":

@@ -6,7 +6,8 @@ import time
 
 import driver
 from driver import Failure
-from postgres import access, archive, layout, logical, pooler, replica, slots, status, timelines
+from postgres import access, archive, consumers, drift, layout, logical, pooler, replica, slots
+from postgres import status, timelines
 from postgres.layout import ROLE
 from postgres.server import ANSWER, Progress, signal, until
 
@@ -119,6 +120,7 @@ def admit_replicas(server: "Server", verifier: "str | None" = None) -> None:
     server.store_password()
     if server.is_promoting():
         archive.inherit(server)
+        consumers.add_placeholders(server, drift.known_consumers(server))
     if not server.has(layout.BUNDLE):  # the first copy may begin before the next status
         from postgres import configuration
 
@@ -215,6 +217,7 @@ def request_promotion(server: "Server") -> None:
 def promote_open(server: "Server", tag: str) -> None:
     names = server.sql.value("SHOW synchronous_standby_names")
     keep_slots(server, tag)
+    consumers.add_placeholders(server, drift.known_consumers(server))  # before any can connect
     server.reload(as_primary(server, tag))
     if not names:
         # Commits wait only once the checkpointer has read the setting, which it does before a
@@ -357,8 +360,6 @@ def write_buffers(server: "Server", sql: "Connection") -> float:
 def checkpoint(server: "Server") -> None:
     """Implements `checkpoint`. The shutdown must write what clients have changed since the last
     checkpoint began, so a long checkpoint is followed by a shorter one."""
-    from postgres import drift
-
     sql = server.connect(None)
     if sql.holds("pg_is_in_recovery()"):
         return

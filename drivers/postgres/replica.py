@@ -183,7 +183,7 @@ def stops_for_slots(server: "Server", primary: "Primary") -> bool:
 
 
 def follow(server: "Server") -> None:
-    from postgres import archive, logical, upstream
+    from postgres import archive, consumers, drift, logical, upstream
 
     node = driver.variable("PRIMARY")
     if not server.is_open():
@@ -226,6 +226,7 @@ def follow(server: "Server") -> None:
     primary.claim_slot()
     archive.retain(server)
     logical.drop_originals(server)
+    consumers.drop_placeholders(server, drift.known_consumers(server))
     driver.remove(server.file(layout.DIVERGED))
     server.reload({**AS_REPLICA, **primary.receiver_settings()})
     until(lambda: server.sql.holds(layout.IS_STREAMING), CONNECT)

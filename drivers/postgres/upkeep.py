@@ -10,7 +10,7 @@ import time
 import driver
 import unit
 from driver import Failure
-from postgres import archive, configuration, drift, layout, logical, pooler, preflight
+from postgres import archive, configuration, consumers, drift, layout, logical, pooler, preflight
 from postgres import shim, successor, timelines, unlogged, upstream
 from postgres.primary import repair_role
 
@@ -60,6 +60,10 @@ class Upkeep:
         costs = ["empties unlogged tables"] if unlogged.exist(self.server) else []
         if lost := logical.staying(self.server):
             costs.append(f"loses the slot{'s' * (len(lost) > 1)} {', '.join(lost)}")
+            if not consumers.may_skip_changes() and logical.staying(
+                self.server, consumers.IS_LOGICAL
+            ):
+                costs[-1] += f", which stops a consumer without {consumers.ACCEPT}"
         return "a move " + " and ".join(costs) if costs else None
 
     def hasten_checkpoint(self) -> None:
@@ -96,7 +100,7 @@ class Upkeep:
         warnings = [
             weak_commit_level(server),
             logical.protect_subscriptions(server),
-            logical.lost_slot(server),
+            consumers.lost_slot(server, own["consumer"]),
             self.cost_of_a_move(),
             server.cache.get(drift.pending_restart),
         ]
@@ -128,6 +132,8 @@ class Upkeep:
         if is_streaming:
             pooler.resume_former(server)  # the role may have left this node during a reload
         horizon = self.ask_primary(str(facts["follows"])) if is_streaming else None
+        if self.primary and horizon is not None:
+            consumers.drop_superseded(server, self.primary)
         own, primary = drift.describe(server), drift.of_primary(server)
         lag = int(str(facts["position"])) - int(str(facts["durable"]))
         problems = [

@@ -87,7 +87,9 @@ def test_the_primary_names_what_a_move_would_lose(alpha):
     alpha.sql(
         "CREATE UNLOGGED TABLE u ()", "SELECT pg_create_logical_replication_slot('cdc', 'pgoutput')"
     )
-    assert alpha.status()["detail"] == "a move empties unlogged tables and loses the slot cdc"
+    cost = "a move empties unlogged tables and loses the slot cdc"
+    assert alpha.run("status", PARAM_accept_slot_loss="yes")["detail"] == cost
+    assert alpha.status()["detail"].startswith(cost) and "accept_slot_loss = yes" in alpha.output
 
 
 @pytest.mark.parametrize("version", [V17, "18"])
