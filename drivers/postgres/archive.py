@@ -171,7 +171,7 @@ def note_own_backlog(server: "Server") -> None:
 def skip_superseded_segments(server: "Server") -> None:
     """Marks a segment as archived if a later timeline repeats it. Only a receiver that reaches the
     end of a timeline does that by itself. A primary would archive the unfinished file as if it were
-    complete, and `restore.rival_timelines` would take it for the sign of a trial restore."""
+    complete, and `restore.Lineage.bypassed` would take it for the sign of a trial restore."""
     names = timelines.segments(server)
     latest = {name[8:]: name for name in names}
     for name in set(names) - set(latest.values()) - _own_backlog:
@@ -219,6 +219,15 @@ def write_gap(server: "Server", names: list[str]) -> None:
         driver.write(server.file(layout.ARCHIVE_GAP), "\n".join(sorted(set(names))) + "\n")
     else:
         driver.remove(server.file(layout.ARCHIVE_GAP))
+
+
+def sign_timeline(server: "Server") -> None:
+    """Writes into the WAL that this timeline is the role's, for a restore on a new node. It is
+    written twice, because the header of a page may interrupt it once."""
+    name = timelines.signature(server.data_id() or "", timelines.newest(server))
+    server.sql.query(f"""
+        SELECT pg_create_restore_point('{name}') FROM generate_series(1, 2)
+        WHERE current_setting('archive_mode') <> 'off'""")
 
 
 def inherit(server: "Server") -> None:

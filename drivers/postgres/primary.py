@@ -119,6 +119,7 @@ def admit_replicas(server: "Server", verifier: "str | None" = None) -> None:
         access.end_sessions(server, but=access.addresses())
     server.store_password()
     if server.is_promoting():
+        archive.sign_timeline(server)
         archive.inherit(server)
         consumers.add_placeholders(server, drift.known_consumers(server))
     if not server.has(layout.BUNDLE):  # the first copy may begin before the next status

@@ -7,7 +7,7 @@ recovery.signal, so it has no id, and a run that is killed is simply repeated.
 
 import driver
 from driver import Failure
-from postgres import configuration, fetch, layout, timelines
+from postgres import configuration, fetch, layout, timelines, wal
 from postgres.server import IN_PRODUCTION, SHUT_DOWN, Progress, until
 
 TYPE_CHECKING = False
@@ -19,6 +19,8 @@ if TYPE_CHECKING:
 
 #: Timeouts in seconds: for a shutdown, and for a recovery that makes no progress.
 SHUTDOWN, NO_PROGRESS = 600, 20
+#: The number of a timeline's first segments that are searched for its signature.
+SIGNED_WITHIN = 8
 
 
 def recover(server: "Server", has_recovered: "Callable[[], bool]", more: "Overrides" = ()) -> None:
@@ -49,23 +51,70 @@ def from_archive(server: "Server", name: str) -> bytes:
     return attempt.finish() or b""
 
 
-def rival_timelines(server: "Server") -> "tuple[int, int] | None":
-    """Returns a timeline with archived WAL that a recovery of this backup would skip, and the
-    latest timeline; or None. After a promotion the archive has no complete segment of the old
-    timeline at the fork. After a trial restore it has one, because the primary has continued."""
-    control = server.control_data()
-    first = latest = int(control["Latest checkpoint's TimeLineID"])
-    size = int(control["Bytes per WAL segment"])
-    ends: dict[int, int] = {}
-    while history := from_archive(server, f"{latest + 1:08X}.history"):
-        latest, ends = latest + 1, timelines.parse_history(history.decode(errors="replace"))
-    for timeline in range(first, latest):
-        if timeline not in ends:
-            return timeline, latest
-        high, low = divmod(ends[timeline], 1 << 32)
-        if from_archive(server, f"{timeline:08X}{high:08X}{low // size:08X}"):
-            return timeline, latest
-    return None
+def former_id(server: "Server") -> str:
+    """Returns the id that the data had when it was backed up."""
+    return (
+        driver.read(server.file(layout.ID)) or driver.read(server.file(layout.RESTORING), "")
+    ).strip()
+
+
+class Lineage:
+    """The timelines that a recovery of this backup would follow to the end of the archive."""
+
+    def __init__(self, server: "Server") -> None:
+        control, self.server = server.control_data(), server
+        self.first = self.latest = int(control["Latest checkpoint's TimeLineID"])
+        self.size = int(control["Bytes per WAL segment"])
+        self.ends: dict[int, int] = {}
+        while history := from_archive(server, f"{self.latest + 1:08X}.history"):
+            self.latest += 1
+            self.ends = timelines.parse_history(history.decode(errors="replace"))
+
+    def segment(self, timeline: int, position: int) -> bytes:
+        return from_archive(self.server, wal.segment_name(timeline, position, self.size))
+
+    def bypassed(self) -> "int | None":
+        """Returns a timeline with archived WAL that the recovery would skip. After a promotion the
+        archive has no complete segment of the old timeline at the fork. After a trial restore it
+        has one, if the primary has archived that far."""
+        for timeline in range(self.first, self.latest):
+            if timeline not in self.ends or self.segment(timeline, self.ends[timeline]):
+                return timeline
+        return None
+
+    def is_signed(self, timeline: int) -> "bool | None":
+        """Returns whether a primary of the role has begun the timeline; None if the archive has no
+        WAL of it."""
+        name = timelines.signature(former_id(self.server), timeline).encode()
+        for number in range(SIGNED_WITHIN):
+            if not (
+                content := self.segment(timeline, self.ends[timeline - 1] + number * self.size)
+            ):
+                return False if number else None
+            if name in content:
+                return True
+        return False
+
+    def foreign(self) -> "int | None":
+        """Returns the last timeline with WAL, unless it is the role's, which vouches for the
+        earlier ones too. No timeline must be bypassed."""
+        for timeline in range(self.latest, self.first, -1):
+            if (is_signed := self.is_signed(timeline)) is not None:
+                return None if is_signed else timeline
+        return None
+
+
+def check_lineage(lineage: Lineage) -> None:
+    if timeline := lineage.bypassed():
+        raise Failure(
+            f"timeline {lineage.latest} bypasses WAL of timeline {timeline}, and either may be "
+            "from a trial restore: set recovery_target_timeline to a number"
+        )
+    if timeline := lineage.foreign():
+        raise Failure(
+            f"timeline {timeline} lacks the role's mark, and may be from a trial restore: set "
+            "recovery_target_timeline to a number"
+        )
 
 
 def check_timeline(server: "Server") -> None:
@@ -73,11 +122,7 @@ def check_timeline(server: "Server") -> None:
     that has not seen the role's timeline has to judge by the archive alone."""
     system, _, last = driver.read(server.beside(layout.LAST_TIMELINE), "").strip().partition(" ")
     if system != str(server.control()[0]):
-        if rivals := rival_timelines(server):
-            raise Failure(
-                f"timeline {rivals[1]} bypasses WAL of timeline {rivals[0]}, and either may be "
-                "from a trial restore: set recovery_target_timeline to a number"
-            )
+        check_lineage(Lineage(server))
     elif from_archive(server, f"{int(last) + 1:08X}.history"):
         raise Failure(
             f"this node last saw timeline {last}, but the archive has a later one, perhaps of a "
@@ -122,7 +167,7 @@ def recover_to_target(server: "Server") -> None:
     }
     if more["recovery_target_timeline"] == "latest":
         check_timeline(server)
-    driver.write(server.file(layout.RESTORING), "")
+    driver.write(server.file(layout.RESTORING), former_id(server))
     for name in (layout.ID, layout.SIGNAL, layout.TAGS, layout.ARCHIVED, layout.ARCHIVE_GAP):
         driver.remove(server.file(name))
 

@@ -91,6 +91,11 @@ def new_tag() -> str:
     return os.urandom(4).hex()
 
 
+def signature(data_id: str, timeline: int) -> str:
+    """Returns the name of the restore point with which a primary of the role begins a timeline."""
+    return f"failoverd: data {data_id} begins timeline {timeline:08X}"
+
+
 def adopt(server: "Server") -> None:
     """Tags every timeline in the copy's ancestry, so that none counts as foreign."""
     tags = read_tags(server)

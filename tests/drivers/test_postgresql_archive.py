@@ -64,7 +64,7 @@ def start_and_catch_up(replica, primary):
     until(lambda: primary.has_reached(replica), "the replica to catch up")
 
 
-def restored_rows(host, settings="archive_mode = off"):
+def restored_rows(host, settings="archive_mode = off", work="SELECT"):
     """Restores the backup beside the cluster, up to the end of the archive."""
     host.path("/run/trial.conf").write_text(
         f"{SETTINGS}\n{settings}\nport = 5433\nhot_standby = off\nshared_buffers = 2MB\n"
@@ -78,6 +78,7 @@ def restored_rows(host, settings="archive_mode = off"):
     until(lambda: "ready" in host.path(TRIAL + "/postmaster.pid").read_text(), "the restore")
     return host.as_postgres(f"""
         {host.bin}/psql -XAt -h /run/postgresql -p 5433 -c 'SELECT n FROM t ORDER BY n' | xargs
+        {host.bin}/psql -Xq -h /run/postgresql -p 5433 -c '{work}' >/dev/null
         {host.bin}/pg_ctl -sD {TRIAL} stop""")
 
 
@@ -457,14 +458,45 @@ def test_a_restore_does_not_silently_follow_the_timeline_of_a_trial_restore(alph
     assert alpha.rows() == "1 2"
 
 
-@only_debian
-def test_a_restore_on_a_new_node_follows_the_timeline_of_a_promotion(alpha):
+def restore_on_new_node(host):
+    host.crash()
+    host.as_postgres(f"rm -r {host.data} {host.data}.failoverd; cp -a {BACKUP} {host.data}")
+
+
+@both_ends
+@pytest.mark.parametrize("trial", ["by hand", "by another cluster"])
+def test_a_new_node_does_not_follow_a_trial_that_began_at_the_end_of_the_archive(alpha, trial):
+    """The primary is lost before it archives again, so the trial has bypassed nothing."""
+    archive_all(alpha)
+    timeline = alpha.sql("SELECT timeline_id FROM pg_control_checkpoint()")
+    if trial == "by hand":
+        restored_rows(alpha, "", "DELETE FROM t")
+    else:
+        restore_on_new_node(alpha)
+        alpha.run("create", DATA_ID="00000002")
+        bring_up(alpha, DATA_ID="00000002")
+        alpha.sql("DELETE FROM t")
+        archive_all(alpha)
+    restore_on_new_node(alpha)
+    assert alpha.attempt("create") != 0 and "trial restore" in alpha.output
+    alpha.configure(f"recovery_target_timeline = {timeline}")
+    alpha.run("create")
+    bring_up(alpha)
+    assert alpha.rows() == "1"
+
+
+@both_ends
+@pytest.mark.parametrize("is_last_archived", [True, False])
+def test_a_restore_on_a_new_node_follows_the_timeline_of_a_promotion(alpha, is_last_archived):
     alpha.crash()
     bring_up(alpha)
     alpha.insert(2)
     archive_all(alpha)
-    alpha.run("stop")
-    alpha.as_postgres(f"rm -r {alpha.data} {alpha.data}.failoverd; cp -a {BACKUP} {alpha.data}")
+    if not is_last_archived:
+        insert_and_crash(alpha, 3)
+        history = max(alpha.path("pg_wal").glob("*.history")).name
+        until(alpha.path(f"{ARCHIVE}/{history}").exists, "the history file")
+    restore_on_new_node(alpha)
     alpha.run("create")
     bring_up(alpha)
     assert alpha.rows() == "1 2"
