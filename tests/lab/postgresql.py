@@ -157,9 +157,9 @@ class PostgresCluster(Cluster):
         self.settle()
         return self
 
-    def seed(self, node="alpha"):
+    def seed(self, node="alpha", *options):
         """Seeds the role, and waits until all copies are in sync."""
-        self.must(node, "seed", ROLE, node, "--wait", timeout=PATIENCE)
+        self.must(node, "seed", ROLE, node, "--wait", *options, timeout=PATIENCE)
         self.wait_in_sync()
         return self
 

@@ -56,7 +56,8 @@ def test_an_upgrade_keeps_the_servers_and_their_clients_and_says_what_is_left_to
     if archive.returncode != 0:
         pytest.skip("the history is not available")
     subprocess.run(["tar", "-xC", tmp_path], check=True, input=archive.stdout)
-    cluster = make(PrivateCluster, drivers=tmp_path / "drivers").boot().seed()
+    cluster = make(PrivateCluster, drivers=tmp_path / "drivers").boot()
+    cluster.seed("alpha", "--accept-data-loss")  # that driver cannot tell whether it has user data
     cluster.begin_writing()
     started = on_all(cluster, "SELECT pg_postmaster_start_time()")
     shutil.copytree(paths.DRIVERS, cluster.lab.directory / "drivers", dirs_exist_ok=True)
@@ -104,27 +105,22 @@ def test_commits_continue_without_the_replica_although_the_settings_have_a_mista
 def test_no_planned_step_empties_unlogged_tables_until_a_parameter_accepts_that(make):
     cluster = make(PostgresCluster).boot().seed()
     create = "CREATE UNLOGGED TABLE cache AS SELECT 7"
-
-    def accept(answer):
-        cluster.resource["param.accept_unlogged_loss"] = answer
-        cluster.write_configuration()
-        for name in cluster.members:
-            cluster.must(name, "reload", timeout=PATIENCE)
-
     with pytest.raises(LabError, match="param.accept_unlogged_loss = yes"):
         cluster.sql(create)
-    accept("yes")
-    assert cluster.wait_in_sync() == "alpha"
+    (cluster.data("alpha") / "failoverd.refuses-unlogged").unlink()  # as in data of 0.10.0
     cluster.sql(create)
-    accept("no")
-    for words in ("status", ROLE), ("move", ROLE, "beta", "--dry-run"):
-        wait_told(cluster, "param.accept_unlogged_loss = yes", *words)
     assert cluster.command("w1", "move", ROLE, "beta", "--wait", timeout=PATIENCE)[0] != 0
+    for words in ("move", ROLE, "beta"), ("status", ROLE):
+        wait_told(cluster, "param.accept_unlogged_loss = yes", *words)
     assert cluster.command("w1", "drain", "alpha")[0] != 0
     cluster.must("w1", "restart", ROLE, timeout=PATIENCE)
     assert cluster.sql("TABLE cache", "alpha") == ["7"]
-    accept("yes")
+    cluster.resource["param.accept_unlogged_loss"] = "yes"
+    cluster.write_configuration()
+    for name in cluster.members:
+        cluster.must(name, "reload", timeout=PATIENCE)
     assert cluster.wait_in_sync() == "alpha" and cluster.sql("TABLE cache") == ["7"]
+    cluster.sql("CREATE UNLOGGED TABLE another ()")
     wait_told(cluster, "empties unlogged", "move", ROLE, "beta", "--dry-run")
     cluster.must("w1", "move", ROLE, "beta", "--wait", timeout=PATIENCE)
 
