@@ -53,9 +53,8 @@ def from_archive(server: "Server", name: str) -> bytes:
 
 def former_id(server: "Server") -> str:
     """Returns the id that the data had when it was backed up."""
-    return (
-        driver.read(server.file(layout.ID)) or driver.read(server.file(layout.RESTORING), "")
-    ).strip()
+    place = layout.ID if server.has(layout.ID) else layout.RESTORING
+    return driver.read(server.file(place), "").strip()
 
 
 class Lineage:
@@ -87,9 +86,8 @@ class Lineage:
         WAL of it."""
         name = timelines.signature(former_id(self.server), timeline).encode()
         for number in range(SIGNED_WITHIN):
-            if not (
-                content := self.segment(timeline, self.ends[timeline - 1] + number * self.size)
-            ):
+            content = self.segment(timeline, self.ends[timeline - 1] + number * self.size)
+            if not content:
                 return False if number else None
             if name in content:
                 return True
@@ -97,7 +95,7 @@ class Lineage:
 
     def foreign(self) -> "int | None":
         """Returns the last timeline with WAL, unless it is the role's, which vouches for the
-        earlier ones too. No timeline must be bypassed."""
+        earlier ones too. Call it only if no timeline is bypassed."""
         for timeline in range(self.latest, self.first, -1):
             if (is_signed := self.is_signed(timeline)) is not None:
                 return None if is_signed else timeline
@@ -112,7 +110,7 @@ def check_lineage(lineage: Lineage) -> None:
         )
     if timeline := lineage.foreign():
         raise Failure(
-            f"timeline {timeline} lacks the role's mark, and may be from a trial restore: set "
+            f"timeline {timeline} lacks the role's signature, and may be from a trial restore: set "
             "recovery_target_timeline to a number"
         )
 

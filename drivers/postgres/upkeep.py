@@ -60,10 +60,9 @@ class Upkeep:
         costs = ["empties unlogged tables"] if unlogged.exist(self.server) else []
         if lost := logical.staying(self.server):
             costs.append(f"loses the slot{'s' * (len(lost) > 1)} {', '.join(lost)}")
-            if not consumers.may_skip_changes() and logical.staying(
-                self.server, consumers.IS_LOGICAL
-            ):
-                costs[-1] += f", which stops a consumer without {consumers.ACCEPT}"
+            has_consumer = logical.staying(self.server, consumers.IS_LOGICAL)
+            if has_consumer and not consumers.may_skip_changes():
+                costs[-1] += f"; to let its consumer skip changes, add {consumers.ACCEPT}"
         return "a move " + " and ".join(costs) if costs else None
 
     def hasten_checkpoint(self) -> None:

@@ -34,10 +34,12 @@ int shim_put_copy_data(void *connection, const char *bytes, int count) __asm__("
  * pretended cancel makes the server return at once. */
 static bool is_confirmed(uint64_t position, bool may_block)
 {
+	const bool is_commit = position == XactLastRecEnd; /* remote_apply waits only for commits */
+
 	SyncRepCleanupAtProcExit(); /* this only leaves the queue of waiting processes */
 	wait_state = WAITING;
 	QueryCancelPending = !may_block;
-	SyncRepWaitForLSN(position, position == XactLastRecEnd); /* whether it ends a commit */
+	SyncRepWaitForLSN(position, is_commit);
 	QueryCancelPending = false;
 	return wait_state == WAITING && !ProcDiePending;
 }
@@ -157,7 +159,7 @@ int shim_put_copy_data(void *connection, const char *bytes, int count)
 		wait_state = NOT_WAITING;
 		InterruptHoldoffCount--;
 		if (ProcDiePending) {
-			ProcessInterrupts(); /* this exits, unless the caller holds interrupts off */
+			ProcessInterrupts(); /* this exits, unless interrupts are held off */
 			return -1;
 		}
 	}
