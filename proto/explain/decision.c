@@ -640,7 +640,7 @@ static const struct sentence {
 	"off and stays off: force-quorum --others-are-off)"},
     [DECISION_PARTNER_FORGOT] = {"partner-state-lost", LEVEL_WARNING, .text =
 	"{peer} has lost its state and may have run alone before: operator commands given there "
-	"meanwhile are lost; check `failoverd status`"},
+	"would be lost, so nothing runs until `failoverd force-quorum` accepts that"},
     [DECISION_ALONE_NOT_STORED] = {"alone-not-stored", LEVEL_ERROR, .write = write_alone_unstored},
 };
 /* clang-format on */

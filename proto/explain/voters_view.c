@@ -57,15 +57,6 @@ static uint8_t count_supporters(const struct member *m, struct instant now, stru
 	return count;
 }
 
-static uint16_t lost_voters(const struct member *m, struct instant now)
-{
-	uint16_t lost = 0;
-	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (peer_is_fresh(m, p, now) && peer_has_lost_vote(m, p))
-			lost |= member_bit(p);
-	return lost;
-}
-
 /* Returns true if all voters on hosts have lost their state, counting the voters that result from
  * the `accepted` change. */
 static bool have_forgotten(const struct member *m, uint16_t lost, struct change accepted)
@@ -98,7 +89,7 @@ static void view_change(const struct member *m, struct instant now, struct membe
 	view->accepted = voters_among(m, paxos_accepted(m, &accepted), &m->voters);
 	const struct proposal desired = proposal_of(m, accepted, now);
 	const uint8_t dissenter = known_dissenter(m, now);
-	const uint16_t lost = lost_voters(m, now);
+	const uint16_t lost = membership_lost(m, now);
 	view->change = desired.change;
 	const uint8_t supporters = count_supporters(m, now, &view->change);
 	if (supporters == 0 && !m->file_voters_differ && lost == 0 && view->accepted == 0)
@@ -107,7 +98,8 @@ static void view_change(const struct member *m, struct instant now, struct membe
 	view->who = desired.who;
 	if (lost != 0 && view->hindrance == HINDRANCE_NO_QUORUM)
 		view->hindrance = HINDRANCE_INCOMPLETE;
-	if (have_forgotten(m, lost, accepted))
+	if (have_forgotten(m, lost, accepted) ||
+	    (proposal_may_forget(m, now) && membership_doubted(m, now) == 0))
 		view->hindrance = HINDRANCE_FORGOTTEN;
 	if (view->hindrance != HINDRANCE_NONE)
 		return;

@@ -23,7 +23,7 @@ enum hindrance {
 	HINDRANCE_TOO_FEW, /* the reachable voters would not be a majority after the change */
 	HINDRANCE_OPINIONS,   /* no majority wants the same change */
 	HINDRANCE_INCOMPLETE, /* a voter lost its state, and replacing it needs every member */
-	HINDRANCE_FORGOTTEN,  /* every voter lost its state, so only force-quorum helps */
+	HINDRANCE_FORGOTTEN,  /* most voters lost their state, so only force-quorum helps */
 };
 enum { HINDRANCES = HINDRANCE_FORGOTTEN + 1 };
 

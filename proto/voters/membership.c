@@ -142,14 +142,22 @@ bool membership_is_complete(const struct member *m, struct instant now)
 	       voters_among(m, UINT16_MAX, &m->voters) == m->voters.count;
 }
 
+uint16_t membership_lost(const struct member *m, struct instant now)
+{
+	uint16_t lost = 0;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (peer_is_fresh(m, p, now) && peer_has_lost_vote(m, p))
+			lost |= member_bit(p);
+	return lost;
+}
+
 uint16_t membership_doubted(const struct member *m, struct instant now)
 {
-	uint16_t doubted = 0;
+	uint16_t translated = 0;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (m->peers[p].is_translated && peer_has_lost_vote(m, p) &&
-		    peer_is_fresh(m, p, now))
-			doubted |= member_bit(p);
-	return doubted;
+		if (m->peers[p].is_translated)
+			translated |= member_bit(p);
+	return translated & membership_lost(m, now);
 }
 
 /*

@@ -45,6 +45,8 @@ bool membership_has_quorum(const struct member *m, struct instant now);
 uint16_t membership_absent(const struct member *m, struct instant now);
 /* Returns whether no member is absent, so that none could act in another generation. */
 bool membership_is_complete(const struct member *m, struct instant now);
+/* Returns the reachable voters that have lost their state. */
+uint16_t membership_lost(const struct member *m, struct instant now);
 /* Returns the voters that report a lost state from across NAT. They may be clones, so only a
  * majority replaces them. */
 uint16_t membership_doubted(const struct member *m, struct instant now);

@@ -115,6 +115,14 @@ static bool survivors_know_all(const struct scene *scene)
 	       two_node_may_continue(m);
 }
 
+/* Returns whether the passive witness has yet to say what it knows. */
+static bool is_store_silent(const struct member *m, uint8_t w, struct instant now)
+{
+	if (m->passive.is_known)
+		return !passive_answers(m, w, now);
+	return m->passive.is_silent || !instant_before(INSTANT_PAST, m->peers[w].heard_at);
+}
+
 /* Returns whether only the silence of the passive witness would make a removal unclean. Waiting
  * costs nothing if the survivors are too few to settle without the witness afterwards
  * (handover.c). */
@@ -123,25 +131,48 @@ static bool awaits_store(const struct scene *scene)
 	const struct member *m = scene->m;
 	const uint8_t w = setup_passive(m->setup);
 	const uint8_t survivors = voters_among(m, scene->present, &m->voters);
-	if (w == NO_MEMBER || !voters_include(m, w) || m->voters.count != 2 * survivors + 1)
-		return false;
-	if (m->passive.is_known)
-		return !passive_answers(m, w, scene->now);
-	return m->passive.is_silent || !instant_before(INSTANT_PAST, m->peers[w].heard_at);
+	return w != NO_MEMBER && voters_include(m, w) && m->voters.count > 2 * survivors &&
+	       is_store_silent(m, w, scene->now);
+}
+
+/* Returns whether a node of a pair knows that its partner has not continued alone. */
+static bool is_current(const struct member *m, uint8_t p)
+{
+	return p == m->setup->self ? two_node_may_continue(m) : m->peers[p].readiness.may_go_alone;
 }
 
 /*
- * The survivors of a lost majority may have been away while it committed a smaller in-sync set. So
- * their removal of a lost voter is an unclean recovery, which voids every in-sync set as a forced
- * quorum does. All survivors have to propose the same id for it, and no earlier recovery may have
- * had that id, so it is made from the random state id that the lost voter has now.
+ * A command is acknowledged when a majority has stored it. If the voters that have lost their state
+ * are a majority, or may have been the only voter, no survivor need know of it, and no survivor can
+ * tell: they may have gone on after it last heard them. A role that was stopped would start again.
+ * So the survivors replace no voter then, and have no majority, until an operator forces the
+ * quorum.
+ */
+bool proposal_may_forget(const struct member *m, struct instant now)
+{
+	const uint8_t w = setup_passive(m->setup);
+	uint16_t lost = membership_lost(m, now);
+	if (lost == 0)
+		return false;
+	if (m->setup->is_pair && m->voters.count == 2 && !is_current(m, set_has(lost, 0)))
+		return true;
+	if (w != NO_MEMBER && !m->passive.is_known && !is_store_silent(m, w, now))
+		lost |= member_bit(w);
+	return voters_among(m, lost, &m->voters) >= quorum_of(m->voters.count);
+}
+
+/*
+ * A removal by survivors that are no majority is an unclean recovery, which voids every in-sync set
+ * as a forced quorum does. All survivors have to propose the same id for it, and no earlier
+ * recovery may have had that id, so it is made from the random state id of the lost voter.
  */
 static void remove_lost(struct scene *scene)
 {
 	const struct member *m = scene->m;
+	const uint16_t lost = membership_lost(m, scene->now);
 	for (uint8_t i = 0; i < m->voters.count; i++) {
 		const uint8_t p = member_index(m, m->voters.ids[i]);
-		if (p == NO_MEMBER || !peer_has_lost_vote(m, p) || !peer_is_fresh(m, p, scene->now))
+		if (!set_has(lost, p))
 			continue;
 		const uint32_t recovery = survivors_know_all(scene) ? 0 : peer_state_id(m, p) + 1;
 		consider(scene, (struct change){CHANGE_REMOVE, m->voters.ids[i], recovery});
@@ -233,6 +264,8 @@ static void survey(struct scene *scene, struct change accepted)
 		hinder(scene, HINDRANCE_JOINING, NO_MEMBER);
 	if (!membership_is_closed(m) && !membership_is_quorum(m, scene->present, scene->now))
 		hinder(scene, HINDRANCE_NO_QUORUM, NO_MEMBER);
+	if (proposal_may_forget(m, scene->now))
+		hinder(scene, HINDRANCE_FORGOTTEN, NO_MEMBER);
 	if (!own->is_unsettled && accepted.kind == CHANGE_NONE && awaits_store(scene))
 		hinder(scene, HINDRANCE_INCOMPLETE, setup_passive(m->setup));
 	if (own->is_unsettled || m->relearning)

@@ -23,3 +23,5 @@ struct proposal proposal_of(const struct member *m, struct change accepted, stru
 /* Returns a reachable member that is not known to have the same voters in its file, or
  * NO_MEMBER. */
 uint8_t proposal_dissenter(const struct member *m, struct instant now);
+/* Returns whether an acknowledged command may have been lost with the states of voters. */
+bool proposal_may_forget(const struct member *m, struct instant now);

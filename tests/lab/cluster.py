@@ -482,6 +482,12 @@ class Cluster(Faults, base.Cluster):
             timeout,
         )
 
+    def force_all(self, name):
+        """Forces the quorum with all members that run, as `status` advises after lost states."""
+        words = ["force-quorum", "--voters", ",".join(self.running()), "--reason", "lost states"]
+        self.wait_for(lambda: self.command(name, *words, "--dry-run")[0] == 0, "it can be forced")
+        self.must(name, *words)
+
     def wait_voters(self, *names, timeout=2 * WAIT):
         """Until these are the voters for every running member, and all that run may vote."""
 

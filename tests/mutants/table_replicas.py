@@ -192,7 +192,15 @@ REPLICAS = [
         "survivors_know_all(scene) ? 0",
         "survivors_know_all(scene) || true ? 0",
         "the survivors of a lost majority may lack a later set",
-        ("proto/proposal", "sim:replicas"),
+        ("proto/proposal",),
+    ),
+    Mutant(
+        "lost-majority-is-replaced",
+        "proto/voters/proposal.c",
+        "\tif (proposal_may_forget(m, scene->now))",
+        "\tif (proposal_may_forget(m, scene->now) && false)",
+        "a stop may be known only to the voters that have lost their state",
+        ("proto/proposal",),
     ),
     Mutant(
         "promoted-while-behind",

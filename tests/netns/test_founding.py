@@ -95,6 +95,26 @@ def test_new_hosts_may_start_before_the_old_hosts_reload(make):
     assert len({cluster_id(cluster, name) for name in cluster.members}) == 1
 
 
+def accept_lost_states(cluster, name):
+    wait_status(cluster, name, "commands such as `stop` may be lost")
+    cluster.force_all(name)
+    cluster.settle()
+
+
+def test_a_stop_that_only_reinstalled_voters_knew_is_not_undone_unasked(make):
+    cluster = make(roles=[Role("web", VIP)]).boot()
+    cluster.power_off("beta")
+    cluster.must(cluster.wait_up("web", "alpha"), "stop", "web")
+    for name in ("alpha", "w1"):
+        empty_state(cluster, name)
+    for name in cluster.members:
+        cluster.power_on(name)
+
+    assert own_nothing(cluster, "alpha", "beta")
+    accept_lost_states(cluster, "alpha")
+    cluster.wait_up("web")
+
+
 def test_a_reinstalled_majority_joins_the_survivor_and_a_stop_holds(make):
     cluster = make(roles=[Role("web", VIP)]).boot()
     cluster.must("beta", "stop", "web")
@@ -104,7 +124,7 @@ def test_a_reinstalled_majority_joins_the_survivor_and_a_stop_holds(make):
 
     assert own_nothing(cluster, "alpha", "w1")
     reload(cluster, "beta")
-    cluster.settle()
+    accept_lost_states(cluster, "beta")
     assert not cluster.watch.standing(ADDRESS)
     cluster.must("alpha", "start", "web")
     cluster.wait_up("web")
@@ -114,11 +134,10 @@ def test_status_says_that_a_reinstalled_node_needs_the_voter_that_an_edit_remove
     cluster = make(roles=[Role("web", VIP)]).boot()
     cluster.power_off("w1")
     empty_state(cluster, "beta")
-    cluster.power_off("alpha")
     cluster.unlisted.add("w1")
     cluster.write_configuration()
-    for name in cluster.nodes:
-        cluster.power_on(name)
+    cluster.must("alpha", "reload", "--force")
+    cluster.power_on("beta")
 
     wait_status(cluster, "alpha", "missing from the configuration: add the missing voter again")
     cluster.unlisted.clear()
@@ -204,7 +223,7 @@ def test_all_members_are_restored_as_the_cookbook_says(make):
         shutil.copytree(member.directory / "backup", member.directory / "state", dirs_exist_ok=True)
     for name in cluster.members:
         cluster.power_on(name)
-    wait_status(cluster, "alpha", "every voter has lost its state")
+    wait_status(cluster, "alpha", "voters have lost their state")
 
     cluster.must("alpha", "force-quorum", "--voters", "alpha,beta,w1", "--reason", "restored")
 

@@ -204,7 +204,7 @@ def test_a_node_that_continued_alone_follows_a_later_force(pair):
     assert cluster.status("beta").json["generation"]["forced_on"] == "alpha"
 
 
-def test_a_disk_that_is_lost_just_after_a_rejoin_needs_no_operator(pair):
+def test_a_disk_that_is_lost_in_a_power_cut_of_both_needs_a_forced_quorum(pair):
     cluster = pair.cluster
     cluster.end_daemon("beta", signal.SIGTERM)
     pair.wait_state("alone", "alpha")
@@ -216,5 +216,7 @@ def test_a_disk_that_is_lost_just_after_a_rejoin_needs_no_operator(pair):
     (cluster.members["beta"].directory / "state").mkdir()
     for name in NODES:
         pair.power_on(name)
+    cluster.wait_log("alpha", "nothing runs until `failoverd force-quorum`")
+    cluster.force_all("alpha")
     cluster.wait_up("web")
     pair.wait_state("ready", *NODES)

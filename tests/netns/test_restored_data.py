@@ -300,12 +300,11 @@ def test_a_stale_survivor_is_not_promoted_when_most_voters_have_lost_their_state
         shutil.rmtree(cluster.disk("alpha"))
     for name in cluster.members:
         cluster.power_on(name)
+    cluster.force_all("beta")
     cluster.settle()
 
     assert cluster.holds_for(3 * cluster.promise, lambda: cluster.owner(ROLE, "beta") is None)
-    wait_problem(
-        cluster, "because too many voters lost their saved cluster state", *cluster.members
-    )
+    wait_problem(cluster, "because quorum was forced", *cluster.members)
     wait_problem(cluster, "the data on beta is at replication position", "alpha")
     assert "move db NODE --accept-data-loss" in cluster.must("alpha", "seed", ROLE, "alpha")
     best, rows = ("alpha", 100) if data == "intact" else ("beta", 0)

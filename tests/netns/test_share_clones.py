@@ -118,7 +118,7 @@ def test_a_store_that_a_forced_copy_of_the_cluster_uses_is_a_problem(make, tmp_p
     for name in cluster.nodes:
         copy_files(cluster, clone, name, "state/state")
     clone.start_all()
-    wait_reported(clone, "alpha", "warnings", "every voter has lost its state")
+    wait_reported(clone, "alpha", "warnings", "voters have lost their state")
 
     force = ("force-quorum", "--voters", "alpha,beta", "--reason", "staging")
     code, out, _ = clone.command("alpha", *force)
@@ -135,7 +135,7 @@ def test_a_restored_node_without_a_vote_does_not_make_a_force_safe(make, tmp_pat
     for name in cluster.nodes:
         copy_files(cluster, clone, name, "state/state")
     clone.start_all()
-    wait_reported(clone, "gamma", "warnings", "every voter has lost its state")
+    wait_reported(clone, "gamma", "warnings", "voters have lost their state")
 
     assert_force_is_refused(clone)
 

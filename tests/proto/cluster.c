@@ -355,6 +355,15 @@ uint8_t cluster_owner(const struct cluster *c)
 	return owner;
 }
 
+void cluster_force_all(struct cluster *c, uint8_t member)
+{
+	const uint16_t all = (1u << CLUSTER_MEMBERS) - 1;
+	cluster_step(
+	    c, member,
+	    (struct event){.kind = EVENT_FORCE, .as.force = {all, false, "root: lost", 0}});
+	cluster_run(c, span_ms(20000));
+}
+
 void cluster_request(struct cluster *c, uint8_t member, enum request_kind kind, uint8_t target)
 {
 	cluster_step(c, member,

@@ -102,6 +102,8 @@ void cluster_run(struct cluster *c, struct span span);
 uint8_t cluster_owner(const struct cluster *c);
 /* A new cluster, run until the first member has owned the role for some seconds. */
 struct cluster *cluster_settled(bool third_is_node);
+/* Forces the quorum on `member` with all members, as after lost states, and lets it open. */
+void cluster_force_all(struct cluster *c, uint8_t member);
 void cluster_request(struct cluster *c, uint8_t member, enum request_kind kind, uint8_t target);
 /* The answer to the last EFFECT_FENCE; `is_off` takes the power of that member. */
 void cluster_fenced(struct cluster *c, bool is_off);

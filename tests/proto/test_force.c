@@ -298,10 +298,12 @@ static struct cluster *after_theft(uint32_t generation)
 	return c;
 }
 
-START_TEST(one_voter_with_its_state_replaces_all_others)
+START_TEST(one_voter_with_its_state_replaces_all_others_once_it_is_forced)
 {
 	for (uint32_t generation = 0; generation < 2; generation++) {
 		struct cluster *c = after_theft(generation);
+		ck_assert_uint_eq(cluster_owner(c), NO_MEMBER);
+		cluster_force_all(c, A);
 		cluster_kill(c, A);
 		cluster_run(c, span_ms(10000));
 		ck_assert_uint_eq(cluster_owner(c), B);
@@ -328,7 +330,7 @@ int main(void)
 	    an_owner_of_the_forced_generation_keeps_no_voter_from_opening_it,
 	    it_is_not_safe_where_an_owner_may_hold_without_a_majority,
 	    an_owner_that_renews_at_the_passive_witness_is_not_off,
-	    one_voter_with_its_state_replaces_all_others,
+	    one_voter_with_its_state_replaces_all_others_once_it_is_forced,
 	};
 	return suite_run(&(struct suite){.name = "force"}, tests);
 }

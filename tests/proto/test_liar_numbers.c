@@ -306,6 +306,7 @@ START_TEST(two_with_the_last_epoch_recover_what_the_third_remembers)
 	cluster_run(c, span_ms(1000));
 	reboot_without_state(c, THIRD);
 	cluster_run(c, span_ms(20000));
+	cluster_force_all(c, ALPHA);
 	ck_assert_uint_gt(epoch_of_owner(c), 5000);
 	expect_takeover(c);
 	cluster_free(c);

@@ -297,6 +297,8 @@ START_TEST(lost_state_is_learned_again_before_voting)
 	ck_assert_uint_eq(cluster_owner(c), NO_MEMBER);
 	cluster_boot(c, BETA, NULL, NULL);
 	cluster_run(c, span_ms(6000));
+	ck_assert(c->members[THIRD].relearning);
+	cluster_force_all(c, ALPHA);
 	ck_assert(!c->members[THIRD].relearning);
 	ck_assert_uint_ne(cluster_owner(c), NO_MEMBER);
 	cluster_free(c);

@@ -203,35 +203,59 @@ START_TEST(a_change_that_leaves_no_majority_is_finished_only_if_the_rest_can_men
 	END_TEST
 }
 
+enum { NEW_STATE = 7, UNCLEAN = NEW_STATE + 1 };
+enum third { HOSTS, STORE, EMPTY_STORE, CURRENT_PAIR, REBOOTED_PAIR };
+
+static struct solo *with_lost_states(const char *voters, const char *lost, enum third third)
+{
+	const bool has_store = third == STORE || third == EMPTY_STORE;
+	struct solo *s = running(voters, voters, has_store ? "BCD" : "BCDE");
+	if (has_store)
+		solo_hear_passive(s);
+	s->m.passive.is_known = third == STORE;
+	s->m.pair.is_current = third == CURRENT_PAIR;
+	s->setup.is_pair = third == CURRENT_PAIR || third == REBOOTED_PAIR;
+	for (; *lost != '\0'; lost++) {
+		s->m.peers[*lost - 'A'].relearning = true;
+		s->m.peers[*lost - 'A'].state_id = NEW_STATE;
+	}
+	return s;
+}
+
 START_TEST(a_removal_is_an_unclean_recovery_unless_the_survivors_know_every_record)
 {
-	enum { NEW_STATE = 7, UNCLEAN = NEW_STATE + 1 };
-	enum third { HOSTS, STORE, EMPTY_STORE, CURRENT_PAIR };
 	const struct {
 		const char *voters, *lost;
 		enum third third;
 		uint32_t recovery;
 	} rows[] = {
-	    {"ABC", "B", HOSTS, 0},       {"ABC", "BC", HOSTS, UNCLEAN},
-	    {"ABCDE", "BC", HOSTS, 0},    {"ABCD", "BC", HOSTS, UNCLEAN},
-	    {"ABE", "B", STORE, 0},       {"ABE", "B", EMPTY_STORE, UNCLEAN},
-	    {"AB", "B", CURRENT_PAIR, 0}, {"AB", "B", HOSTS, UNCLEAN},
+	    {"ABC", "B", HOSTS, 0}, {"ABCDE", "BC", HOSTS, 0},    {"ABCD", "BC", HOSTS, UNCLEAN},
+	    {"ABE", "B", STORE, 0}, {"AB", "B", CURRENT_PAIR, 0}, {"AB", "B", HOSTS, UNCLEAN},
 	};
 	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
-		const bool has_store = rows[i].third == STORE || rows[i].third == EMPTY_STORE;
-		struct solo *s =
-		    running(rows[i].voters, rows[i].voters, has_store ? "BCD" : "BCDE");
-		if (has_store)
-			solo_hear_passive(s);
-		s->m.passive.is_known = rows[i].third == STORE;
-		s->m.pair.is_current = rows[i].third == CURRENT_PAIR;
-		for (const char *lost = rows[i].lost; *lost != '\0'; lost++) {
-			s->m.peers[*lost - 'A'].relearning = true;
-			s->m.peers[*lost - 'A'].state_id = NEW_STATE;
-		}
+		struct solo *s = with_lost_states(rows[i].voters, rows[i].lost, rows[i].third);
 		const struct change expected = {CHANGE_REMOVE, MEMBER_ID + B, rows[i].recovery};
 		const struct proposal proposal = proposal_of(&s->m, (struct change){0}, s->now);
 		ck_assert_msg(change_equal(proposal.change, expected), "row %u", i);
+		free(s);
+	}
+}
+END_TEST
+
+START_TEST(voters_that_may_have_decided_alone_are_not_replaced)
+{
+	const struct {
+		const char *voters, *lost;
+		enum third third;
+	} rows[] = {
+	    {"ABC", "BC", HOSTS},
+	    {"ABCDE", "BCD", HOSTS},
+	    {"ABE", "B", EMPTY_STORE},
+	    {"AB", "B", REBOOTED_PAIR},
+	};
+	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
+		struct solo *s = with_lost_states(rows[i].voters, rows[i].lost, rows[i].third);
+		ck_assert_msg(desires_nothing(s, HINDRANCE_FORGOTTEN, NO_MEMBER), "row %u", i);
 		free(s);
 	}
 }
@@ -297,6 +321,7 @@ int main(void)
 	    a_closed_member_says_why_it_is_closed_rather_than_that_it_has_no_quorum,
 	    a_change_that_leaves_no_majority_is_finished_only_if_the_rest_can_mend_that,
 	    a_removal_is_an_unclean_recovery_unless_the_survivors_know_every_record,
+	    voters_that_may_have_decided_alone_are_not_replaced,
 	    a_removal_waits_for_a_silent_store_if_the_survivors_cannot_do_without_it,
 	    only_a_member_that_is_being_added_may_have_another_file,
 	};

@@ -71,17 +71,23 @@ static void await_owner(struct world *world, uint8_t h)
 	}
 }
 
-/* By this disk, a change may have been decided after which no voter has its state. */
-static bool may_have_lost_all(const struct world *world, uint8_t h)
+/* By this disk, most voters have lost their state, or the node of a pair has, or a change may have
+ * been decided after which no voter has its state. */
+static bool may_have_forgotten(const struct world *world, uint8_t h)
 {
 	const struct durable *disk = &world->hosts[h].disk.now;
-	struct voters voters = disk->voters;
-	(void)change_apply(disk->succession.change, &voters);
-	for (uint8_t p = 0; p < world->plan.member_count; p++)
-		if (voters_contain(&voters, world->setup.members[p].id) && !world->check.lost[p] &&
-		    !world->plan.members[p].is_passive)
-			return false;
-	return true;
+	struct voters next = disk->voters;
+	unsigned lost = 0, left = 0;
+	(void)change_apply(disk->succession.change, &next);
+	for (uint8_t p = 0; p < world->plan.member_count; p++) {
+		const uint64_t id = world->setup.members[p].id;
+		const bool is_lost =
+		    world->check.lost[p] ||
+		    voters_have_other_state(&disk->voters, id, world->hosts[p].disk.now.state_id);
+		lost += is_lost && voters_contain(&disk->voters, id);
+		left += !is_lost && voters_contain(&next, id) && !world->plan.members[p].is_passive;
+	}
+	return left == 0 || 2 * lost > disk->voters.count || (lost > 0 && world->plan.is_pair);
 }
 
 /* The one case for an operator, who does what `status` advises. */
@@ -92,7 +98,7 @@ static void force_if_advised(struct world *world)
 	for (uint8_t h = 0; h < world->plan.member_count; h++)
 		if (world->hosts[h].state == HOST_RUNNING) {
 			running |= member_bit(h);
-			is_justified |= may_have_lost_all(world, h);
+			is_justified |= may_have_forgotten(world, h);
 		}
 	for (uint8_t h = 0; h < world->plan.member_count && is_justified; h++) {
 		const struct host *host = &world->hosts[h];

@@ -6,6 +6,7 @@
  */
 #include "tests/sim/careless.h"
 
+#include "proto/state/voter_set.h"
 #include "tests/sim/chaos.h"
 
 enum { ACT_PERMILLE = 50, BACKUP_PERMILLE = 100 };
@@ -115,6 +116,22 @@ static void start_new_hosts_first(struct run *run, uint16_t hosts)
 	}
 }
 
+/* Forces the quorum where `status` advises that and every host is there. The rest of the run would
+ * otherwise have no owner. */
+static void accept_lost_states(struct world *world, uint8_t h)
+{
+	const struct host *host = &world->hosts[h];
+	struct membership_view view;
+	uint16_t all = 0;
+	if (host->state != HOST_RUNNING)
+		return;
+	for (uint8_t i = 0; i < world->plan.member_count; i++)
+		all |= world->plan.members[i].is_passive ? 0 : member_bit(i);
+	member_view_membership(host->member, clock_show(&host->clock, world->now), &view);
+	if (view.hindrance == HINDRANCE_FORGOTTEN && !membership_is_storing(host->member))
+		(void)voters_force(world, h, all, false);
+}
+
 bool careless_fault(struct run *run)
 {
 	static void (*const acts[])(struct run *, uint8_t) = {reinstall, restore, restore,
@@ -125,6 +142,8 @@ bool careless_fault(struct run *run)
 		return false;
 	if (world->now < run->undisturbed_until)
 		return true;
+	if (world->check.is_forgotten)
+		accept_lost_states(world, world->plan.roles[0].nodes[0]);
 	for (uint8_t h = 0; h < world->plan.member_count; h++)
 		if (rng_chance(&run->operator_rng, BACKUP_PERMILLE))
 			disk_copy(world, h);

@@ -214,7 +214,7 @@ static bool has_lost_witness_too(const struct member *m, struct instant now)
 	return false;
 }
 
-/* What `status` advises there and where every voter has lost its state, and nowhere else. */
+/* What `status` advises there and where most voters have lost their state, and nowhere else. */
 static bool rescue(struct run *run)
 {
 	struct world *world = run->world;
@@ -233,7 +233,9 @@ static bool rescue(struct run *run)
 		if (is_advised && world->plan.members[h].is_node && host->setup.members[h].votes)
 			maker = h;
 	}
-	return maker != NO_MEMBER && world->check.has_lost && run->rescues++ == 0 &&
+	/* A first voter that reboots before it has joined is like one that lost its state. */
+	const bool has_lost = world->check.has_lost || !world->plan.formed;
+	return maker != NO_MEMBER && has_lost && run->rescues++ == 0 &&
 	       voters_force(world, maker, all,
 	                    voters_plan_force(world, maker, all).may_share_store);
 }

@@ -138,6 +138,15 @@ static void count_overlap(struct world *world, uint8_t h, uint8_t role)
 	}
 }
 
+/* A cluster that was founded anew knows nothing of the earlier one. In the same cluster, no loss of
+ * states excuses a start: the operator has to force the quorum first. */
+static bool may_forget_stop(struct world *world, uint8_t h, uint8_t role)
+{
+	const bool is_new =
+	    member_cluster_id(world->hosts[h].member) != world->check.stopped_in[role];
+	return (is_new || world->check.is_rolled_back) && check_may_forget(world);
+}
+
 void check_start(struct world *world, uint8_t h, uint8_t role, uint64_t epoch)
 {
 	struct check *check = &world->check;
@@ -160,7 +169,7 @@ void check_start(struct world *world, uint8_t h, uint8_t role, uint64_t epoch)
 		return;
 	check_alone(world, h, role);
 	check_epoch(world, h, role, epoch);
-	if (check->known[role] == KNOWN_STOPPED && !check_may_forget(world))
+	if (check->known[role] == KNOWN_STOPPED && !may_forget_stop(world, h, role))
 		check_violation(world, "%s starts on %s after an acknowledged stop", name, where);
 	if (check->known_paused[h] && !bits_have(host->ordered_unpaused, role))
 		check_violation(world, "%s starts on %s after an acknowledged pause of it", name,

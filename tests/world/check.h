@@ -66,6 +66,7 @@ struct check {
 	int64_t up_at[WORLD_ROLES_MAX];     /* the last moment that it was */
 	unsigned contests[WORLD_ROLES_MAX]; /* somebody asked for votes while another did */
 	enum known known[WORLD_ROLES_MAX];
+	uint64_t stopped_in[WORLD_ROLES_MAX]; /* the cluster that acknowledged the last stop */
 	bool known_paused[MEMBERS_MAX];
 	bool lost[MEMBERS_MAX];            /* its disk was lost and it was not admitted again */
 	bool put_back[MEMBERS_MAX];        /* an old copy of it was, and it has not noticed */

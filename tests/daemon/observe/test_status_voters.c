@@ -46,7 +46,8 @@ START_TEST(voters_that_have_all_lost_their_state_are_told_to_force)
 	cluster_run(c, span_ms(20000));
 	cJSON *generation =
 	    expect_sentence(&c->members[A], c->now,
-	                    "every voter has lost its state: run `failoverd "
+	                    "voters have lost their state, and commands such as `stop` may be "
+	                    "lost with it: to accept that, run `failoverd "
 	                    "force-quorum` on the node with the most recent information");
 	ck_assert_pstr_eq(cJSON_GetStringValue(cJSON_GetObjectItem(generation, "hindrance")),
 	                  "forgotten");
