@@ -118,6 +118,7 @@ proto_sources = files(
   'wire/sent.c',
   'wire/statement.c',
   'wire/wire.c',
+  'witness/claimants.c',
   'witness/passive.c',
   'witness/rebuild.c',
 )

@@ -197,6 +197,7 @@ static void hear_sender(struct step *step, uint8_t sender, const struct heartbea
 	if (page->leaving && !peer->leaving)
 		step_log_limited(step,
 		                 (struct decision){.kind = DECISION_PEER_LEAVING, .peer = sender});
+	peer->minor = page->minor;
 	peer->timing = page->timing;
 	peer->cluster_id = page->cluster_id;
 	peer->voters = page->voters;

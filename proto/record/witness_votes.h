@@ -39,7 +39,7 @@ struct witness_vote {
 
 struct witness_votes {
 	struct witness_mark mark;
-	/* identifies the last forced quorum of the witness's cluster; 0 if the witness is unused */
+	/* says which generations may use the votes (claimants.c); 0 if the witness is unused */
 	uint64_t voters;
 	uint64_t cluster_id; /* the cluster that uses the witness; meaningless if it is unused */
 	uint8_t count;

@@ -91,7 +91,7 @@ struct passive {
 	struct instant older_since;
 	struct witness_mark older;
 	bool is_foreign;  /* the store holds votes of another cluster, or unreadable ones */
-	bool is_marking;  /* the request writes the cluster id into unused votes */
+	bool is_marking;  /* the request writes whose votes these are, if nothing else */
 	bool is_logged;   /* the value of is_known that was last logged */
 	uint64_t missing; /* the set of roles for which `votes` have no plausible entry */
 	struct instant missing_since[ROLES_MAX]; /* since when each role is in `missing` */

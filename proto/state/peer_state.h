@@ -117,6 +117,7 @@ struct peer {
 	struct page_set fresh, sure, late;
 	bool is_learned, vouches, vouches_late;
 	bool voters_differ, config_differs;
+	uint8_t minor; /* the minor version of the protocol that the peer speaks */
 	struct timing timing;
 	uint64_t cluster_id, voters, config;
 	uint64_t roles_id; /* the digest of the peer's role list, as last reported */

@@ -126,8 +126,9 @@ static void weigh(const struct member *m, uint16_t members, struct force_plan *p
 /* Restored hosts cannot tell whether they replace the originals, or are a copy of them for a test.
  * A force takes the passive witness away from the originals. Only a voter that still has its state
  * shows that the hosts are no copy, because a member without a vote never counts as relearning.
- * New hosts have to read the store to know that it is unused. */
-static bool may_share_store(const struct member *m, uint16_t members)
+ * New hosts have to read the store to know that it is unused. And votes that cannot be read may be
+ * those of the machine that a member without its state has replaced. */
+static bool may_share_store(const struct member *m, uint16_t members, struct instant now)
 {
 	const uint8_t w = setup_passive(m->setup);
 	if (w == NO_MEMBER)
@@ -136,6 +137,8 @@ static bool may_share_store(const struct member *m, uint16_t members)
 		return true;
 	if (!membership_has_cluster(m))
 		return !instant_before(INSTANT_PAST, m->peers[w].heard_at);
+	if (voters_include(m, w) && !passive_answers(m, w, now) && membership_lost(m, now) != 0)
+		return true;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
 		if (set_has(members, p) && voters_include(m, p) && !peer_is_relearning(m, p))
 			return false;
@@ -189,7 +192,7 @@ struct force_plan member_plan_force(const struct member *m, uint16_t voters, str
 	if (plan.verdict != FORCE_SAFE)
 		return plan;
 	weigh(m, voters, &plan);
-	plan.may_share_store = may_share_store(m, voters);
+	plan.may_share_store = may_share_store(m, voters, now);
 	if (plan.risk != RISK_NONE && !names_all(m, &plan))
 		plan.verdict = FORCE_IF_OFF;
 	return plan;

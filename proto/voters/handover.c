@@ -17,7 +17,8 @@
  * A forced generation has no majority in common with anything. There a voter has to learn from all
  * voters, and has no vote until it has settled: it opens the generation. See force.c.
  *
- * To learn from every member, voter or not, is always enough: nothing else is left to know.
+ * To learn from every member, voter or not, is always enough: nothing else is left to know. A
+ * passive witness then has to be in the generation like the others; see claimants.c.
  */
 #include "proto/voters/handover.h"
 
@@ -26,6 +27,7 @@
 #include "proto/state/peers.h"
 #include "proto/state/voter_set.h"
 #include "proto/voters/membership.h"
+#include "proto/witness/claimants.h"
 
 void handover_hear(struct member *m, const struct heartbeat *page)
 {
@@ -75,6 +77,8 @@ static bool has_learned_from(const struct member *m, uint8_t p, struct instant n
 {
 	if (m->setup->members[p].is_passive && has_nothing_to_tell(m, p, now))
 		return true;
+	if (m->setup->members[p].is_passive && claimants_are_outdated(m))
+		return false;
 	return p == m->setup->self ||
 	       ((peer_is_fresh(m, p, now) || passive_answers(m, p, now)) &&
 	        membership_knows(m, p) && m->peers[p].is_learned && shares_endless_promises(m, p));

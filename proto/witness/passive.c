@@ -45,6 +45,7 @@
 #include "proto/state/step.h"
 #include "proto/state/voter_set.h"
 #include "proto/wire/sent.h"
+#include "proto/witness/claimants.h"
 #include "proto/witness/rebuild.h"
 
 /* The number of reads and renewals per lease while the witness's vote is needed. */
@@ -55,13 +56,6 @@ enum { CLONE_RECENT_LEASES = 3 };
 bool passive_is_missing(const struct member *m, uint8_t r)
 {
 	return (m->passive.missing >> r & 1) != 0;
-}
-
-/* Returns the value for witness_votes.voters, which names the last force; never 0. */
-static uint64_t force_mark(const struct member *m)
-{
-	const struct generation_id id = m->membership.stored.id;
-	return (uint64_t)id.force << 32 | id.tag | 1;
 }
 
 void passive_begin(struct member *m, uint64_t version)
@@ -214,10 +208,10 @@ static bool may_start_over(struct step *step, uint8_t w, uint8_t r, struct insta
 }
 
 /*
- * The witness's vote counts in every generation since the same force: an earlier generation has no
- * majority without a member that has left it (handover.c). That does not hold for a node that was
- * off for a force. So a majority of the members claims the witness for their force, and that node
- * loses it. Even an endless vote then expires: its holder was off, or the members know the vote.
+ * The witness's vote stays valid when the voters change (claimants.c), but not after a force: a
+ * node that was off for it could still use the vote. So a majority of the members claims the
+ * witness for their force. Even an endless vote then expires: its holder was off, or the members
+ * know the vote.
  */
 static bool may_change_voters(struct step *step, uint8_t w, uint8_t r)
 {
@@ -366,11 +360,13 @@ static void note_votes(struct step *step, uint8_t w)
 }
 
 /* The store may not be needed for months. Its next read becomes a write of the cluster id, so that
- * new hosts find it in use (founding.c). If the write fails, a plain read comes in between. */
-static bool needs_cluster_id(const struct member *m)
+ * new hosts find it in use (founding.c), or of the generation that may use it. If the write fails,
+ * a plain read comes in between. */
+static bool needs_marking(const struct member *m)
 {
-	return m->passive.is_known && m->passive.votes.voters == 0 && !m->relearning &&
-	       !m->passive.is_marking && m->membership.stored.cluster_id != CLUSTER_ID_LEGACY;
+	const bool lacks_id = m->passive.is_known && m->passive.votes.voters == 0 &&
+	                      m->membership.stored.cluster_id != CLUSTER_ID_LEGACY;
+	return (lacks_id || claimants_are_outdated(m)) && !m->relearning && !m->passive.is_marking;
 }
 
 void passive_update(struct step *step)
@@ -392,7 +388,7 @@ void passive_update(struct step *step)
 		writes = 0;
 	m->passive.completes = writes == 0 && rebuild_can_complete(m, w, step->now, &writes);
 	if (writes != 0 || m->passive.completes || step_reached(step, next_read(step, w))) {
-		m->passive.is_marking = needs_cluster_id(m);
+		m->passive.is_marking = needs_marking(m);
 		ask(step, writes);
 	}
 }
@@ -582,12 +578,12 @@ static void hear_newest(struct step *step, uint8_t w, const struct witness_votes
 	struct member *m = step->m;
 	struct passive *passive = &m->passive;
 	bool is_news = !only_renews(&passive->votes, votes);
-	if (votes->voters != 0 && votes->voters != force_mark(m))
-		m->peers[w].voters = votes->voters;
 	note_writer(step, &votes->mark);
 	passive->is_known = true;
 	passive->highest = votes->mark.version;
 	passive->votes = *votes;
+	if (!claimants_include_self(m))
+		m->peers[w].voters = votes->voters;
 	hear_votes(step, w);
 	vouch(step, w, passive->asked_at);
 	/* The version on disk may be older by some renewals. A backup of that time has the same
@@ -717,8 +713,7 @@ static struct witness_vote free_vote(const struct member *m, uint8_t r,
                                      const struct witness_vote *old)
 {
 	const struct role *role = &m->roles[r];
-	const bool gives_back =
-	    old->holder == m->self_id && m->passive.votes.voters == force_mark(m);
+	const bool gives_back = old->holder == m->self_id && claimants_include_self(m);
 	return (struct witness_vote){.role = role->id,
 	                             .top = higher(old->top, gives_back ? 0 : role->voter.seen),
 	                             .record = newer(&old->record, &role->stored)};
@@ -761,7 +756,7 @@ static void write_votes(const struct member *m, struct witness_request *out)
 	out->follows = starts_over ? passive->older : passive->votes.mark;
 	if (!starts_over)
 		out->votes = passive->votes;
-	out->votes.voters = force_mark(m);
+	out->votes.voters = claimants_wanted(m);
 	out->votes.cluster_id = m->membership.stored.cluster_id;
 	out->votes.is_rebuilt |= passive->completes;
 	for (uint8_t r = 0; r < m->role_count; r++) {

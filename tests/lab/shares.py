@@ -193,6 +193,9 @@ def expect_silence(cluster, seconds=5):
     assert cluster.holds_for(seconds, lambda: prober.owner is None)
 
 
+MACHINE_FILES = ("state", "node.key", "failoverd.ini", "failoverd.ini.applied")
+
+
 class Share:
     """A cluster whose third vote is in a store, and what may happen to that."""
 
@@ -226,6 +229,50 @@ class Share:
         since = boottime()
         self.cluster.isolate("beta")
         self.cluster.wait_log("alpha", NEEDED, since)
+
+    def replace(self, name):
+        """A node that is off becomes a machine without state, and with another key in all files.
+        Returns the old key."""
+        cluster, directory = self.cluster, self.cluster.members[name].directory
+        (old,) = cluster.keys[name]
+        (directory / "old").mkdir()
+        for file in MACHINE_FILES:
+            if (directory / file).exists():
+                (directory / file).rename(directory / "old" / file)
+        cluster.keys[name] = [cluster.make_key(name)]
+        cluster.write_configuration()
+        return old
+
+    def admit(self, name):
+        """Starts the new machine beside alpha, and waits until it votes."""
+        since = boottime()
+        self.cluster.wait_for(
+            lambda: self.cluster.status("alpha").member(name)["state"] == "silent", "it is missed"
+        )
+        self.cluster.must("alpha", "reload")
+        self.cluster.power_on(name)
+        self.cluster.wait_log("alpha", f"{name} has a vote", since, timeout=READY_S)
+        self.cluster.settle()
+
+    def old_machine_owns_nothing(self, name):
+        """Boots the replaced machine alone. Alpha writes last, so it can verify the votes."""
+        cluster, directory = self.cluster, self.cluster.members[name].directory
+        since = boottime()
+        cluster.power_off(name)
+        cluster.wait_log("alpha", NEEDED, since)
+        cluster.power_off("alpha")
+        shutil.rmtree(directory / "state")
+        for file in (directory / "old").iterdir():
+            file.replace(directory / file.name)
+        since = boottime()
+        cluster.power_on(name)
+        said = cluster.members[name].daemon.said
+        cluster.wait_log(name, "share votes", since)
+        cluster.wait_for(
+            lambda: said("web: acquired", since) or said("too few voters are reachable", since),
+            f"{name} has decided",
+        )
+        return not said("web: acquired", since)
 
     def helpers(self, name):
         """The processes by which a node reads it."""

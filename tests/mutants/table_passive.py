@@ -174,6 +174,14 @@ PASSIVE = [
         killers=("proto/passive_rebuild",),
     ),
     Mutant(
+        "witness-of-any-generation",
+        "proto/witness/claimants.c",
+        " && first <= m->membership.stored.id.number;",
+        ";",
+        "a replaced machine has a majority with the witness in its old generation",
+        killers=("proto/passive_claimants",),
+    ),
+    Mutant(
         "witness-paused-owner",
         "proto/witness/passive.c",
         "\tend_superseded(step, w);\n",

@@ -65,6 +65,7 @@ proto_tests = [
   'passive_copy',
   'passive_harm',
   'passive_read',
+  'passive_claimants',
   'passive_rebuild',
   'passive_wait',
   'passive_write',

@@ -12,6 +12,7 @@
 #include "daemon/observe/status/sections.h"
 #include "daemon/observe/status/status.h"
 #include "proto/voters/membership.h"
+#include "proto/witness/claimants.h"
 #include "proto/witness/passive.h"
 
 enum { CONFLICT_WARNS_MS = 10 * 60 * 1000 };
@@ -219,6 +220,13 @@ static void add_store(cJSON *problems, const struct member *member, struct insta
 		              "another machine writes to witness %s under this member's name %s, "
 		              "so roles may run twice: stop the clone",
 		              setup->members[witness].name, setup->members[setup->self].name);
+	if (witness != NO_MEMBER && claimants_are_later(member) && !member->relearning)
+		json_sentence(
+		    problems,
+		    "witness %s says that the voters have changed without this machine: "
+		    "switch it off if it was replaced or removed, or else let it reach the "
+		    "other members",
+		    setup->members[witness].name);
 }
 
 /* A role that is not up yet is refused instead, which shows among its obstacles. */
