@@ -16,7 +16,6 @@
 #include "config/resource_type.h"
 #include "config/successor.h"
 #include "proto/explain/reload_order.h"
-#include "proto/state/snapshot_state.h"
 
 static_assert((int)CUT_OFF_WHY_BYTES <= (int)ERROR_TEXT_BYTES, "the reason fits");
 
@@ -159,6 +158,55 @@ static bool skips_fencing(const struct edit *edit, struct edit_verdict *verdict)
 	return false;
 }
 
+/* Objects if resources of a role that waits for fencing go to another role. The stored vote for a
+ * silent owner names only its role, so after a reboot it would not keep the other role down. */
+static bool outruns_fencing(const struct edit *edit, struct edit_verdict *verdict)
+{
+	const struct setup *before = &edit->before->setup, *after = &edit->after->setup;
+
+	for (uint8_t old = 0; old < before->role_count; old++) {
+		const uint8_t holder = setup_member_of(before, edit->had[old].holder);
+
+		if (holder == NO_MEMBER || holder == before->self || set_has(edit->heard, holder) ||
+		    (edit->had[old].is_promised && !before->roles[old].fences))
+			continue;
+		const uint64_t successors = edit_successors(edit->before, old, edit->after);
+
+		for (uint8_t r = 0; r < after->role_count; r++)
+			if (set_has(successors, r) && after->roles[r].id != before->roles[old].id)
+				return object(
+				    verdict,
+				    "node %s may still run role %s, whose resources could "
+				    "start in role %s without fencing: run `failoverd "
+				    "reload` when that node is reachable or has been fenced",
+				    before->members[holder].name, before->roles[old].name,
+				    after->roles[r].name);
+	}
+	return false;
+}
+
+/* Objects if a member is removed that would be missed if it ran, and nothing shows whether it does.
+ * It may own a role with a vote that only a passive witness knows of. */
+static bool drops_unseen_member(const struct edit *edit, struct edit_verdict *verdict)
+{
+	const struct setup *before = &edit->before->setup;
+
+	for (uint8_t i = 0; edit->is_blind && i < before->member_count; i++) {
+		bool is_at_stake = set_has(edit->voting, i);
+
+		for (uint8_t r = 0; r < before->role_count; r++)
+			is_at_stake |= setup_role_lists(&before->roles[r], i);
+		if (is_at_stake &&
+		    setup_member_of(&edit->after->setup, before->members[i].id) == NO_MEMBER)
+			return object(verdict,
+			              "the new file no longer lists %s, and only a running daemon "
+			              "can tell whether that member still votes or owns a role: "
+			              "apply the file with `failoverd reload`",
+			              before->members[i].name);
+	}
+	return false;
+}
+
 /* Returns the reservation key that fence_scsi or fence_mpath removes to fence the member. Returns
  * "" if the agent derives the key, and NULL if the member has no such agent. */
 static const char *reservation_key(const struct config *config, uint64_t member)
@@ -180,8 +228,10 @@ static bool changes_reservation_key(const struct edit *edit, struct edit_verdict
 
 	for (uint8_t r = 0; r < before->role_count; r++) {
 		const struct setup_role *role = &before->roles[r];
+		const bool may_run = edit->had[r].owner != 0 || edit->had[r].holder != 0 ||
+		                     (edit->is_blind && !edit->had[r].is_stopped);
 
-		if (!role->fences || (edit->had[r].owner == 0 && edit->had[r].holder == 0))
+		if (!role->fences || !may_run)
 			continue;
 		/* The role may move to any of its nodes while the files differ. */
 		for (uint8_t i = 0; i < role->node_count; i++) {
@@ -251,8 +301,9 @@ static bool outgrows_witness(const struct edit *edit, struct edit_verdict *verdi
 	return false;
 }
 
-/* Objects if silent voters are removed or lose their keys, and would have a majority together with
- * the passive witness. The witness checks no node key, so it still votes for the old machines. */
+/* Objects if silent voters are removed that have a majority together with the passive witness. The
+ * other voters are too few to take their votes, so the witness stays theirs, too. A new machine in
+ * a voter's name does take its vote, and the witness records that (claimants.c). */
 static bool leaves_witness_access(const struct edit *edit, struct edit_verdict *verdict)
 {
 	const struct setup *before = &edit->before->setup, *after = &edit->after->setup;
@@ -263,18 +314,15 @@ static bool leaves_witness_access(const struct edit *edit, struct edit_verdict *
 	if (!set_has(edit->voting, w) || setup_member_of(after, before->members[w].id) == NO_MEMBER)
 		return false;
 	for (uint8_t i = 0; i < before->member_count; i++) {
-		const uint8_t now = setup_member_of(after, before->members[i].id);
-
 		if (i == w || i == before->self || !set_has(edit->voting & ~edit->heard, i) ||
-		    (now != NO_MEMBER &&
-		     cut_off_keeps_key(&edit->before->members[i], &edit->after->members[now])))
+		    setup_member_of(after, before->members[i].id) != NO_MEMBER)
 			continue;
 		if (2 * ++votes > voters)
 			return object(verdict,
-			              "if the old machine of member %s returns, it can run second "
-			              "copies of roles with the vote of passive witness %s: first "
-			              "wipe the machine or revoke its access to %s; see REPLACE A "
-			              "DEAD MEMBER in failoverd-cookbook(7)",
+			              "if the machine of member %s returns, it can take roles with "
+			              "the vote of passive witness %s: first wipe the machine or "
+			              "revoke its access to %s; see REMOVE A MEMBER in "
+			              "failoverd-cookbook(7)",
 			              before->members[i].name, before->members[w].name,
 			              before->members[w].name);
 	}
@@ -699,6 +747,8 @@ static struct edit_verdict judge_from(const struct edit *edit, unsigned objectio
 	} rules[] = {
 	    {EDIT_UNSAFE, cuts_off},
 	    {EDIT_UNSAFE, skips_fencing},
+	    {EDIT_UNSAFE, outruns_fencing},
+	    {EDIT_UNSAFE, drops_unseen_member},
 	    {EDIT_UNSAFE, changes_reservation_key},
 	    {EDIT_UNSAFE, outgrows_witness},
 	    {EDIT_UNSAFE, forgets_stray},
@@ -740,49 +790,4 @@ struct edit_verdict edit_judge_next(const struct edit *edit, unsigned objections
                                     const struct edit_verdict *last)
 {
 	return judge_from(edit, objections, last->rule + 1);
-}
-
-/* --- without an applied configuration */
-
-static bool omits(const struct config *before, const struct config *after, uint64_t member,
-                  const char *stake, struct edit_verdict *verdict)
-{
-	const uint8_t was = before != NULL ? setup_member_of(&before->setup, member) : NO_MEMBER;
-
-	return member != 0 && setup_member_of(&after->setup, member) == NO_MEMBER &&
-	       object(verdict, "the file no longer lists %s, which %s",
-	              was != NO_MEMBER ? before->setup.members[was].name : "a member", stake);
-}
-
-static bool omits_stored_copies(const struct durable_role *stored, const struct config *after,
-                                struct edit_verdict *verdict)
-{
-	const struct setup *setup = &after->setup;
-	const uint8_t r = setup_role_of(setup, stored->role);
-
-	if (data_of(after, r) == NULL || in_sync_count(&stored->record.in_sync) == 0)
-		return false;
-	for (uint8_t i = 0; i < setup->roles[r].node_count; i++)
-		if (in_sync_has(&stored->record.in_sync,
-		                setup->members[setup->roles[r].nodes[i]].id))
-			return false;
-	return object(verdict, "no node that the file lists for role %s has its newest data",
-	              setup->roles[r].name);
-}
-
-struct edit_verdict edit_judge_by_state(const struct durable *state, const struct config *before,
-                                        const struct config *after)
-{
-	struct edit_verdict verdict = {.unplaced = ROLES_MAX};
-	bool objects = false;
-
-	for (uint8_t r = 0; !objects && r < state->role_count; r++)
-		objects = omits(before, after, state->roles[r].vote.holder,
-		                "may still run a role and has not been fenced", &verdict) ||
-		          omits_stored_copies(&state->roles[r], after, &verdict);
-	for (uint8_t i = 0; !objects && i < state->voters.count; i++)
-		objects = omits(before, after, state->voters.ids[i],
-		                "is one of the voters that this member has stored", &verdict);
-	verdict.objection = objects ? EDIT_UNSAFE : EDIT_ACCEPTED;
-	return verdict;
 }

@@ -42,6 +42,8 @@ struct edit_role {
 struct edit {
 	const struct config *before, *after; /* borrowed */
 	char self[NAME_BYTES]; /* the name under which this member has stored its state */
+	/* No daemon runs, so any member may be alive, and any role may be up unless stopped. */
+	bool is_blind;
 	/* The sets `heard`, `voting` and `paused` have a bit for each member of `before`. */
 	uint16_t heard; /* the members that are heard, including this member if it hears another */
 	uint16_t voting;

@@ -11,6 +11,7 @@ config_sources = files(
   'dns.c',
   'draft.c',
   'edit.c',
+  'edit_stored.c',
   'everywhere.c',
   'exposure.c',
   'fence.c',

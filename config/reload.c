@@ -21,7 +21,7 @@ static bool keeps_address(const struct config_member *before, const struct confi
 	return false;
 }
 
-bool cut_off_keeps_key(const struct config_member *before, const struct config_member *after)
+static bool keeps_key(const struct config_member *before, const struct config_member *after)
 {
 	for (uint8_t i = 0; i < before->key_count; i++)
 		for (uint8_t k = 0; k < after->key_count; k++)
@@ -54,7 +54,7 @@ bool cut_off_is(const struct config *before, const struct config *after, uint8_t
 		               "the new file replaces all addresses of member %s, so %s: see "
 		               "CHANGE AN ADDRESS in failoverd-cookbook(7)",
 		               name, reason);
-	else if (!cut_off_keeps_key(then, now))
+	else if (!keeps_key(then, now))
 		(void)snprintf(why, CUT_OFF_WHY_BYTES,
 		               "the new file replaces all public keys of member %s, so %s: use "
 		               "`failoverd key rotate`, which replaces a key in steps",
@@ -108,7 +108,7 @@ bool cut_off_is_dropped(const struct config *before, const struct config *after,
 	if (setup_member_of(&after->setup, before->setup.members[member].id) != NO_MEMBER)
 		return false;
 	for (uint8_t i = 0; i < after->setup.member_count; i++)
-		if (cut_off_keeps_key(&before->members[member], &after->members[i]))
+		if (keeps_key(&before->members[member], &after->members[i]))
 			return describe_rename(name, after->setup.members[i].name, why);
 	if (stake.may_vote)
 		(void)snprintf(

@@ -23,9 +23,6 @@ bool cut_off_is(const struct config *before, const struct config *after, uint8_t
 bool cut_off_loses_state(const struct config *before, const struct config *after, const char *self,
                          char why[CUT_OFF_WHY_BYTES]);
 
-/* Whether a member has at least one key in both configurations. */
-bool cut_off_keeps_key(const struct config_member *before, const struct config_member *after);
-
 /* What the cluster would lose if a member were removed. */
 struct cut_off_stake {
 	bool may_vote; /* the member may vote, and its vote would be missed */

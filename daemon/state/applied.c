@@ -186,6 +186,7 @@ static void read_state(struct edit *edit, const char *state_dir)
 
 	if (!find_state(before, state_dir, &durable))
 		return;
+	edit->is_blind = true;
 	memcpy(edit->self, before->members[before->self].name, sizeof edit->self);
 	for (uint8_t i = 0; i < before->member_count; i++)
 		if (voters_contain(&durable.voters, before->members[i].id))

@@ -40,8 +40,8 @@ void accepted_stop_roles(struct accepted accepted, const struct setup *setup,
                          struct durable *durable);
 
 /* Adds to *edit the facts that need no running daemon: role records, stored votes, strays and
- * retired keys. edit->before and edit->after must be set. Facts that cannot be read stay
- * unknown. */
+ * retired keys. edit->before and edit->after must be set. Facts that cannot be read stay unknown. A
+ * member that has a state is_blind, until the caller adds what a daemon knows. */
 void edit_read_facts(struct edit *edit, const char *state_dir, const char *run_dir);
 
 /* Judges `after`, which must name this member, by what the state directory knows. There is no

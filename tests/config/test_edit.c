@@ -23,6 +23,9 @@
 #define APP      "[resource app]\n" RUNS_APP
 #define JOB      "[resource job]\n" RUNS_JOB
 #define DATA     "[resource data]\ntype = replicated\ndriver = directory\nuser = app\n"
+#define AGENTS                                                                                     \
+	"[fence alpha]\nagent = fence_scsi\nkey = a1\n[fence beta]\nagent = fence_scsi\nkey = "    \
+	"b1\n"
 #define GAMMA                                                                                      \
 	"[node gamma]\naddress = 10.0.0.13\nkey = 11qYAYKxCrfVS/7TyWQHOg7hcvPapiMlrwIaaPcHURo=\n"
 #define SHARE                                                                                      \
@@ -105,37 +108,78 @@ END_TEST
 
 START_TEST(a_reservation_key_stays_while_the_role_has_an_owner)
 {
-	begin(WEB FENCED APP "[fence alpha]\nagent = fence_scsi\nkey = a1\n"
-	                     "[fence beta]\nagent = fence_scsi\nkey = b1\n",
-	      WEB FENCED APP "[fence alpha]\nagent = fence_scsi\nkey = a1\n"
-	                     "[fence beta]\nagent = fence_scsi\nkey = b2\n");
+	begin(WEB FENCED APP AGENTS, WEB FENCED APP "[fence alpha]\nagent = fence_scsi\nkey = a1\n"
+	                                            "[fence beta]\nagent = fence_scsi\nkey = b2\n");
+	static const char why[] = "the new file changes the disk reservation key of node beta, so "
+				  "fencing could remove the wrong key: first `failoverd stop web`";
+
 	edit.had[0] = up_on("alpha");
-	assert_refused(EDIT_UNSAFE,
-	               "the new file changes the disk reservation key of node beta, so fencing "
-	               "could remove the wrong key: first `failoverd stop web`");
+	assert_refused(EDIT_UNSAFE, why);
+	edit.had[0] = (struct edit_role){0};
+	edit.is_blind = true;
+	assert_refused(EDIT_UNSAFE, why);
+	edit.had[0].is_stopped = true;
+	assert_accepted();
 }
 END_TEST
 
-START_TEST(a_silent_voter_is_replaced_only_by_force_if_the_witness_gives_it_a_majority)
+START_TEST(the_resources_of_a_silent_fenced_owner_keep_their_role)
 {
-	begin(SHARE GAMMA WEB APP, SHARE GAMMA WEB APP);
+	begin(WEB FENCED APP AGENTS, SHOP FENCED APP AGENTS);
+	edit.had[0].holder = name_id("beta");
+	assert_refused(EDIT_UNSAFE,
+	               "node beta may still run role web, whose resources could start in role shop "
+	               "without fencing: run `failoverd reload` when that node is reachable or has "
+	               "been fenced");
+	edit.heard = bit_of("beta");
+	assert_accepted();
+}
+END_TEST
+
+START_TEST(without_a_daemon_any_member_may_vote_or_own)
+{
+	static const char why[] =
+	    "the new file no longer lists gamma, and only a running daemon can "
+	    "tell whether that member still votes or owns a role: apply the "
+	    "file with `failoverd reload`";
+
+	begin(GAMMA WEB APP, WEB APP);
+	edit.is_blind = true;
+	assert_accepted();
+	edit.voting = bit_of("gamma");
+	assert_refused(EDIT_UNSAFE, why);
+	begin(GAMMA "[role web]\nnodes = alpha, beta, gamma\nresources = app\n" APP, WEB APP);
+	edit.is_blind = true;
+	assert_refused(EDIT_UNSAFE, why);
+}
+END_TEST
+
+START_TEST(a_silent_voter_is_removed_only_by_force_if_the_witness_gives_it_a_majority)
+{
+	begin(SHARE GAMMA WEB APP, SHARE WEB APP);
+	edit.voting = bit_of("alpha") | bit_of("gamma") | member_bit(setup_passive(&before.setup));
+	assert_refused(EDIT_NEEDS_FORCE,
+	               "if the machine of member gamma returns, it can take roles with the vote of "
+	               "passive witness share: first wipe the machine or revoke its access to "
+	               "share; see REMOVE A MEMBER in failoverd-cookbook(7)");
+	edit.voting |= bit_of("beta");
+	assert_accepted();
+}
+END_TEST
+
+START_TEST(a_silent_voter_gets_a_new_key_without_force)
+{
+	begin(SHARE WEB APP, SHARE WEB APP);
 	memset(after.members[setup_member_of(&after.setup, name_id("beta"))].keys, 1,
 	       sizeof *after.members->keys);
 	edit.voting = bit_of("alpha") | bit_of("beta") | member_bit(setup_passive(&before.setup));
-	assert_refused(
-	    EDIT_NEEDS_FORCE,
-	    "if the old machine of member beta returns, it can run second copies of roles with the "
-	    "vote of passive witness share: first wipe the machine or revoke its access to share; "
-	    "see REPLACE A DEAD MEMBER in failoverd-cookbook(7)");
-	edit.voting |= bit_of("gamma");
 	assert_accepted();
 }
 END_TEST
 
 START_TEST(reservations_are_introduced_while_the_role_has_no_owner)
 {
-	begin(WEB APP, WEB FENCED APP "[fence alpha]\nagent = fence_scsi\nkey = a1\n"
-	                              "[fence beta]\nagent = fence_scsi\nkey = b1\n");
+	begin(WEB APP, WEB FENCED APP AGENTS);
 	edit.had[0] = edit.have[0] = up_on("alpha");
 	assert_refused(EDIT_NEEDS_FORCE,
 	               "the new fence agent reserves its disks, which could lock node alpha out of "
@@ -389,7 +433,10 @@ int main(void)
 	    without_an_applied_copy_the_stored_state_judges,
 	    a_node_stays_in_the_file_until_it_is_fenced,
 	    a_reservation_key_stays_while_the_role_has_an_owner,
-	    a_silent_voter_is_replaced_only_by_force_if_the_witness_gives_it_a_majority,
+	    the_resources_of_a_silent_fenced_owner_keep_their_role,
+	    without_a_daemon_any_member_may_vote_or_own,
+	    a_silent_voter_is_removed_only_by_force_if_the_witness_gives_it_a_majority,
+	    a_silent_voter_gets_a_new_key_without_force,
 	    reservations_are_introduced_while_the_role_has_no_owner,
 	    a_witness_whose_vote_is_needed_must_have_room_for_a_new_role,
 	    a_retired_key_needs_force,

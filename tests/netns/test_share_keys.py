@@ -36,17 +36,6 @@ def let_beta_write_last(cluster):
     wait_holder(cluster, "beta", "beta")
 
 
-def replace_beta(cluster):
-    """A machine without state, and with another key in both files; the old key."""
-    directory = cluster.members["beta"].directory
-    (old,) = cluster.keys["beta"]
-    shutil.rmtree(directory / "state")
-    (directory / "node.key").unlink()
-    cluster.keys["beta"] = [cluster.make_key("beta")]
-    cluster.write_configuration()
-    return old
-
-
 def wait_witness_votes(cluster, name):
     def votes():
         status = cluster.status(name)
@@ -85,10 +74,8 @@ def test_the_node_that_wrote_last_dies_and_is_replaced(share):
     cluster.power_off("beta")
     cluster.start("alpha")
     wait_holder(cluster, "alpha", "beta")
-    replace_beta(cluster)
-    code, _, err = cluster.command("alpha", "reload")
-    assert code == 1 and "revoke its access to share" in err, err
-    cluster.must("alpha", "reload", "--force")
+    share.replace("beta")
+    cluster.must("alpha", "reload")
     cluster.power_on("beta")
     cluster.wait_up("web", "beta")
     wait_witness_votes(cluster, "beta")
@@ -98,31 +85,23 @@ def test_the_node_that_wrote_last_dies_and_is_replaced(share):
     cluster.wait_up("web", "alpha")
 
 
-def test_a_start_does_not_replace_a_node_that_keeps_its_access_to_the_share(share):
+def test_a_replaced_machine_that_boots_again_learns_that_from_the_share(share):
     cluster = share.cluster
-    let_beta_write_last(cluster)
     cluster.power_off("beta")
-    replace_beta(cluster)
-    cluster.start("alpha")
-    cluster.wait_log("alpha", "revoke its access to share")
-    wait_holder(cluster, "alpha", "beta")  # with the old key
+    share.replace("beta")
+    share.admit("beta")
 
-
-def start_with_the_edit(cluster, name):
-    """The daemon would otherwise run the applied copy, which has the old key."""
-    directory = cluster.members[name].directory
-    (directory / "failoverd.ini.applied").unlink()
-    (directory / "state/force").touch()
-    cluster.start(name)
+    assert share.old_machine_owns_nothing("beta")
+    assert "switch it off if it was replaced" in " ".join(cluster.status("beta").json["problems"])
 
 
 def test_votes_that_nobody_has_verified_are_refused_and_the_remedy_works(share):
     cluster = share.cluster
     let_beta_write_last(cluster)
     cluster.power_off("beta")
-    old = replace_beta(cluster)
+    old = share.replace("beta")
     assert REMEDY in cluster.command("alpha", "check")[1]
-    start_with_the_edit(cluster, "alpha")
+    cluster.start("alpha")
     cluster.power_on("beta")
     cluster.wait_log("alpha", REMEDY)
     cluster.wait_for(lambda: REMEDY in cluster.command("alpha", "status")[1], "status names it")
@@ -142,8 +121,8 @@ def test_without_the_old_key_a_forced_quorum_brings_the_role_and_the_witness_bac
     cluster = share.cluster
     let_beta_write_last(cluster)
     cluster.power_off("beta")
-    replace_beta(cluster)
-    start_with_the_edit(cluster, "alpha")
+    share.replace("beta")
+    cluster.start("alpha")
     cluster.wait_for(lambda: "force-quorum" in cluster.command("alpha", "status")[1], "it is named")
     cluster.must(
         "alpha", "force-quorum", "--voters", "alpha", "--others-are-off", "--reason", "stolen"

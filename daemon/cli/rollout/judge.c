@@ -169,6 +169,7 @@ static void observe(struct edit *edit, const cJSON *status)
 	const cJSON *quorum = json_get(status, "quorum");
 
 	(void)snprintf(edit->self, sizeof edit->self, "%s", json_string(status, "self", ""));
+	edit->is_blind = false;
 	edit->has_spare_vote =
 	    json_double(quorum, "voters_heard") > json_double(quorum, "votes_needed");
 	edit->is_in_maintenance = cJSON_IsObject(json_get(status, "maintenance"));

@@ -4,6 +4,7 @@
 import os
 import re
 import shlex
+import shutil
 import signal
 import socket
 import subprocess
@@ -14,6 +15,10 @@ from lab import base, paths
 from lab.loopback import BINARY, CONFIG, DONE, REFUSED, USER, runs, until
 
 RENAME = ("[role web]", "[role shop]")
+FAILING_FENCES = [
+    f"[fence {name}]\nagent = command\noff = /bin/false\nis_off = /bin/false\n"
+    for name in ("alpha", "beta")
+]
 
 
 class Hosts:
@@ -212,18 +217,50 @@ def fenced_by(sections):
     return "resources = app\n", "resources = app\nfence = before-takeover\n" + "".join(sections)
 
 
+def start_fenced(hosts):
+    return hosts.start(fenced_by(FAILING_FENCES))
+
+
 def test_nothing_drops_a_node_that_is_still_to_be_fenced(hosts):
-    fences = [
-        f"[fence {name}]\nagent = command\noff = /bin/false\nis_off = /bin/false\n"
-        for name in ("alpha", "beta")
-    ]
-    alpha, beta = hosts.start(fenced_by(fences)).cluster.nodes
+    alpha, beta = start_fenced(hosts).cluster.nodes
     until(lambda: role(beta, "web")["vote"]["holder"] == "alpha", "beta has voted")
     alpha.kill()
     until(lambda: role(beta, "web")["vote"]["promised_ms"] == 0, "only fencing frees the vote")
-    hosts.edit(beta, (alpha.section(), ""), (fences[0], ""), ("alpha, beta", "beta"), RENAME)
+    hosts.edit(
+        beta, (alpha.section(), ""), (FAILING_FENCES[0], ""), ("alpha, beta", "beta"), RENAME
+    )
     assert_start_refuses(beta, "alpha may still run role web")
     assert_all_refuse(beta, "alpha may still run role web")
+
+
+def test_a_start_drops_no_voter_until_a_reload_has_found_it_silent(hosts):
+    alpha, beta = hosts.start().cluster.nodes
+    hosts.edit(beta, (alpha.section(), ""), ("alpha, beta", "beta"))
+    assert_start_refuses(beta, "no longer lists alpha, and only a running daemon can tell")
+    until(lambda: role(beta, "web")["owner"] == "alpha", "beta hears alpha")
+    assert "no longer lists voter alpha" in reload(beta, expected=REFUSED)
+    assert hosts.is_undisturbed()
+
+    alpha.end()
+    until(lambda: role(beta, "web")["owner"] == "beta", "beta has taken over")
+    reload(beta)
+    assert not refusals(beta)
+
+
+def test_a_reboot_does_not_rename_a_role_whose_owner_is_still_to_be_fenced(hosts):
+    alpha, beta = start_fenced(hosts).cluster.nodes
+    others = [member for member in hosts.cluster.members if member is not alpha]
+    until(lambda: all(role(one, "web")["vote"]["holder"] == "alpha" for one in others), "votes")
+    alpha.kill()
+    for member in others:
+        member.end()
+        shutil.rmtree(member.path / "run")
+        hosts.edit(member, RENAME)
+    for member in others:
+        member.start().ready()
+    until(lambda: len(hosts.starts()) > 1 or "no owner for" in beta.log, "beta decides")
+    assert len(hosts.starts()) == 1
+    assert "could start in role shop without fencing" in refusals(beta)
 
 
 def test_a_reservation_key_changes_only_while_the_role_is_stopped(hosts):
@@ -265,7 +302,7 @@ def test_a_start_without_a_copy_is_judged_by_the_stored_voters(hosts, lost):
     hosts.edit(beta, (alpha.section(), ""), ("alpha, beta", "beta"))
     assert "no longer lists voter alpha" in reload(beta, expected=REFUSED)
     end_and_lose_the_copy(beta, *lost)
-    assert_does_not_start(beta, f"lists {'a member' if lost else 'alpha'}, which is one of the vot")
+    assert_does_not_start(beta, "lists a member, which is one of" if lost else "lists alpha, and")
     hosts.edit(beta, ("20s", "21s"))
     beta.start().ready()
     assert hosts.is_undisturbed()
@@ -282,14 +319,10 @@ def test_a_start_without_a_copy_refuses_what_could_run_twice_until_it_is_forced(
 
 
 def test_a_start_without_a_copy_keeps_a_node_that_is_still_to_be_fenced(hosts):
-    fences = [
-        f"[fence {name}]\nagent = command\noff = /bin/false\nis_off = /bin/false\n"
-        for name in ("alpha", "beta")
-    ]
-    alpha, beta = hosts.start(fenced_by(fences)).cluster.nodes
+    alpha, beta = start_fenced(hosts).cluster.nodes
     until(lambda: role(beta, "web")["vote"]["holder"] == "alpha", "beta has voted")
     alpha.kill()
-    hosts.edit(beta, (alpha.section(), ""), (fences[0], ""), ("alpha, beta", "beta"))
+    hosts.edit(beta, (alpha.section(), ""), (FAILING_FENCES[0], ""), ("alpha, beta", "beta"))
     end_and_lose_the_copy(beta, "state/running.ini")
     assert_does_not_start(beta, "may still run a role and has not been fenced")
 
