@@ -272,6 +272,7 @@ static void choose_profile(struct run *run, const struct profile *profile)
 	run->profile = profile != NULL ? profile : draw_profile(rng);
 	run->has_copies = run->profile->has_copies;
 	run->commands_copies = run->profile->commands_copies;
+	run->has_user_data = run->profile->has_user_data;
 	if (run->has_copies)
 		replicas_borrow(run);
 	run->changes =

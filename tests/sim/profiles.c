@@ -431,6 +431,7 @@ const struct profile run_profiles[] = {
     {.name = "random-policy", .has_random_policy = true, .borrows = true},
     {.name = "replicas", .has_copies = true},
     {.name = "copy-commands", .has_copies = true, .commands_copies = true},
+    {.name = "user-data", .has_copies = true, .has_user_data = true},
     {
 	.name = "planted-drift",
 	.ppm_max = 60000,

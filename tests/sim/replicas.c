@@ -75,20 +75,20 @@ void replicas_draw(struct run *run, struct plan *plan)
 		draw_hunt(run, plan);
 }
 
-static uint8_t some_node(struct run *run)
+uint8_t replicas_some_node(struct run *run)
 {
 	const struct plan_role *role = &run->world->plan.roles[DATA_ROLE];
 	return role->nodes[rng_below(&run->rng, role->node_count)];
 }
 
-static void type(struct run *run, enum request_kind kind, uint8_t target)
+void replicas_type(struct run *run, enum request_kind kind, uint8_t target)
 {
 	const struct host *host = &run->world->hosts[target];
 	/* Seeds come so often that they would fill the table of open commands. */
 	if (request_is_seed(kind) &&
 	    (host->state != HOST_RUNNING || !rng_chance(&run->rng, run->is_hunted ? 200 : 1000)))
 		return;
-	run->world->check.data.may_reseed |= kind == REQUEST_RESEED;
+	run->world->check.data.may_reseed |= request_is_seed(kind) && kind != REQUEST_SEED;
 	world_request(run->world, chaos_host(run), kind, DATA_ROLE, target);
 }
 
@@ -116,7 +116,7 @@ static void harm(struct run *run, uint8_t h)
 		story_tell(world, h, "(its replication stalls)");
 		db->is_stalled = true;
 	} else {
-		type(run, how == 10 ? REQUEST_SEED : REQUEST_RESEED, h);
+		replicas_type(run, how == 10 ? REQUEST_SEED : REQUEST_RESEED, h);
 	}
 }
 
@@ -159,7 +159,7 @@ void replicas_resume(struct world *world, uint8_t h)
 static bool hunt(struct run *run)
 {
 	struct world *world = run->world;
-	const uint8_t primary = world->check.data.primary, other = some_node(run);
+	const uint8_t primary = world->check.data.primary, other = replicas_some_node(run);
 	const struct host *host = &world->hosts[primary];
 	const struct record record = check_stored_record(world, primary);
 	const bool is_up = host->state == HOST_RUNNING && host->presence[DATA_ROLE].state == RUN_UP;
@@ -190,7 +190,7 @@ static void command_a_copy(struct run *run)
 	static const enum request_kind kinds[] = {REQUEST_RELOAD_COPY, REQUEST_RESTART_COPY,
 	                                          REQUEST_REBUILD_COPY};
 	const enum request_kind kind = kinds[rng_below(&run->rng, sizeof kinds / sizeof *kinds)];
-	type(run, kind, some_node(run));
+	replicas_type(run, kind, replicas_some_node(run));
 }
 
 bool replicas_fault(struct run *run)
@@ -200,24 +200,26 @@ bool replicas_fault(struct run *run)
 	const bool is_down = world->now - data->acknowledged_at > 12 * run->lease;
 	if (run->commands_copies && rng_chance(&run->rng, 200))
 		command_a_copy(run);
+	if (run->has_user_data && replicas_user_data_fault(run))
+		return true;
 	if (run->is_hunted && !is_down && data->id_number != 0 && hunt(run))
 		return true;
-	mend(run, some_node(run));
+	mend(run, replicas_some_node(run));
 	if (data->id_number == 0) {
-		type(run, REQUEST_SEED, some_node(run));
+		replicas_type(run, REQUEST_SEED, replicas_some_node(run));
 		return run->is_hunted || rng_chance(&run->rng, 800);
 	}
 	if (is_down && rng_chance(&run->rng, 100))
-		type(run, REQUEST_RESEED, some_node(run));
+		replicas_type(run, REQUEST_RESEED, replicas_some_node(run));
 	if (is_down && rng_chance(&run->rng, run->is_hunted ? 950 : 300)) {
-		revive(run, some_node(run));
+		revive(run, replicas_some_node(run));
 		return true;
 	}
 	const uint64_t what = rng_below(&run->rng, 100);
 	if (what < 12)
-		harm(run, some_node(run));
+		harm(run, replicas_some_node(run));
 	else if (what < 30)
-		type(run, REQUEST_MOVE, some_node(run));
+		replicas_type(run, REQUEST_MOVE, replicas_some_node(run));
 	else if (what < 40 && world->plan.has_unfenced_pauses)
 		chaos_halt(run);
 	else

@@ -69,13 +69,16 @@ static void attend(struct run *run)
 	struct world *world = run->world;
 	const struct plan_role *role = &world->plan.roles[DATA_ROLE];
 	const uint8_t node = role->nodes[rng_below(&run->rng, role->node_count)];
-	for (uint8_t i = 0; i < role->node_count; i++)
+	for (uint8_t i = 0; i < role->node_count; i++) {
 		replicas_resume(world, role->nodes[i]);
+		replicas_rebuild_spared(world, role->nodes[i]);
+	}
 	if (has_current_copy(world))
 		return;
 	assumption_count(world, ASSUMPTION_COPY_SURVIVES);
 	world->check.data.may_reseed = true;
-	world_request(world, node, REQUEST_RESEED, DATA_ROLE, node);
+	world_request(world, node, run->has_user_data ? REQUEST_RESEED_BLANK : REQUEST_RESEED,
+	              DATA_ROLE, node);
 }
 
 static bool become_whole(struct run *run, bool is_attended, const char *after)

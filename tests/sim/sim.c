@@ -31,7 +31,7 @@ struct total {
 	uint64_t seeds, takeovers, events, pages, acknowledged, timed[DELAYS], timed_with_returns;
 	uint64_t generations, forced, rescued;
 	uint64_t careless_acts, resets, assumed[ASSUMPTIONS];
-	uint64_t rebuilds, kept, excused;
+	uint64_t rebuilds, kept, excused, discarded, blanked;
 	int64_t virtual_ns, slowest_settled_ms, slowest_bound_ms;
 };
 
@@ -115,6 +115,8 @@ static void add(struct total *total, const struct run *run)
 	total->seeds++;
 	total->takeovers += run->has_copies ? world->check.data.takeovers : world->check.starts;
 	total->resets += world->check.resets;
+	total->discarded += world->check.data.discarded;
+	total->blanked += world->check.data.blanked;
 	total->kept += world->check.data.kept;
 	total->rebuilds += world->check.data.rebuilds;
 	total->excused += world->check.data.excused;
@@ -239,6 +241,10 @@ static void report(const struct total *total, bool violated, struct timespec sin
 		       " copies kept aside; %" PRIu64
 		       " losses by a recent backup or a return from a force without --join\n",
 		       total->rebuilds, total->kept, total->excused);
+	if (total->discarded + total->blanked > 0)
+		printf("sim: operators had %" PRIu64 " dumps discarded, and went on from %" PRIu64
+		       " new installations\n",
+		       total->discarded, total->blanked);
 }
 
 /* False: the run has shown nothing about renewals. */

@@ -86,6 +86,7 @@ void check_request(struct world *world, uint8_t h, const struct happening *item)
 	story_tell(world, h, "? %s %s%s%s", request_word(entry->kind),
 	           of_node ? "" : story_role(world, entry->role),
 	           of_node || entry->target == NO_MEMBER ? "" : " ", to);
+	check_typed(world, entry);
 	/* From here on the opposite may happen at any moment. */
 	enum known *known = &check->known[entry->role];
 	if ((entry->kind == REQUEST_START && *known == KNOWN_STOPPED) ||
@@ -95,14 +96,17 @@ void check_request(struct world *world, uint8_t h, const struct happening *item)
 		check->known_paused[entry->target] = false;
 }
 
-static void acknowledged(struct check *check, const struct check_request *entry)
+static void acknowledged(struct world *world, const struct check_request *entry)
 {
+	struct check *check = &world->check;
 	check->acknowledged++;
 	if (is_contested(check, entry) || check->voters.is_split)
 		return;
 	switch (entry->kind) {
 	case REQUEST_STOP:
 		check->known[entry->role] = KNOWN_STOPPED;
+		check->stopped_in[entry->role] =
+		    member_cluster_id(world->hosts[entry->host].member);
 		break;
 	case REQUEST_START:
 		check->known[entry->role] = KNOWN_STARTED;
@@ -151,7 +155,7 @@ void check_answer(struct world *world, uint8_t h, uint64_t handle, const struct 
 		if (answer->verdict == VERDICT_TIMEOUT)
 			entry->dead_at += check->grace;
 		if (answer->verdict == VERDICT_ACCEPTED || answer->verdict == VERDICT_ALREADY)
-			acknowledged(check, entry);
+			acknowledged(world, entry);
 		return;
 	}
 	check_violation(world, "%s answers command %" PRIu64 ", which is not open",

@@ -105,6 +105,50 @@ static bool was_split(const struct world *world)
 	return world->check.voters.was_split;
 }
 
+/* --- data without an id */
+
+void check_typed(struct world *world, const struct check_request *request)
+{
+	if (!world->plan.members[request->host].is_node)
+		return;
+	if (request->kind == REQUEST_REBUILD_COPY)
+		world->check.data.waived |= member_bit(request->target);
+	if (request->kind == REQUEST_RESEED || request->kind == REQUEST_RESEED_BLANK)
+		world->check.data.waived = UINT16_MAX;
+}
+
+/* Only the commands that may still take effect count for a new dump. */
+void check_dumped(struct world *world, uint8_t h)
+{
+	world->check.data.waived &= (uint16_t)~member_bit(h);
+	for (unsigned i = 0; i < CHECK_REQUESTS_MAX; i++) {
+		const struct check_request *request = &world->check.requests[i];
+		if (request->handle != 0 && request->dead_at >= world->now - world->check.grace)
+			check_typed(world, request);
+	}
+}
+
+void check_discarded(struct world *world, uint8_t h)
+{
+	world->check.data.discarded++;
+	if (!set_has(world->check.data.waived, h))
+		check_violation(world, "the dump on %s is discarded unasked", story_host(world, h));
+}
+
+static void check_blank(struct world *world, uint8_t h)
+{
+	const struct member *m = world->hosts[h].member;
+	const struct database *db = &world->hosts[h].database;
+	const struct role *role = &m->roles[DATA_ROLE];
+	if (db->state == COPY_EMPTY || !database_is_blank(db) || role->record.in_sync.data == 0)
+		return;
+	world->check.data.blanked++;
+	const uint8_t requester = setup_member_of(m->setup, role->operation.requester);
+	if (role->operation.kind != REQUEST_RESEED_BLANK || !m->setup->members[requester].is_node)
+		check_violation(world, "the role continues from the new installation on %s unasked",
+		                story_host(world, h));
+}
+
 /* --- verbs */
 
 /* The voters whose disks do not prove that the copy is out of the set. */
@@ -124,8 +168,10 @@ static bool majority_may_list(const struct world *world, uint8_t h)
 
 void check_verb(struct world *world, uint8_t h, const struct copy_order *order)
 {
-	if (order->verb == VERB_CREATE)
+	if (order->verb == VERB_CREATE) {
 		check_seed(world, h);
+		check_blank(world, h);
+	}
 	if (order->verb == VERB_REBUILD || order->may_rewind) {
 		const struct record newest = check_newest_record(world);
 		world->check.data.rebuilds += order->verb == VERB_REBUILD;

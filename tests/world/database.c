@@ -73,11 +73,8 @@ void database_reset(struct world *world)
 	for (uint8_t h = 0; h < world->plan.member_count; h++) {
 		struct database *db = database_of(world, h);
 		enter(db, rng_chance(&world->rng, 500) ? COPY_EMPTY : COPY_STOPPED);
-		if (db->state == COPY_EMPTY)
-			continue;
-		begin_branch(world, db);
-		db->synced = db->log.position = (uint64_t)rng_between(&world->rng, 1, 100);
-		db->installed = db->log;
+		if (db->state != COPY_EMPTY)
+			database_install(world, h, false);
 	}
 	world_plan(world, 0, &(struct happening){.kind = HAPPEN_DATA});
 }
@@ -231,6 +228,8 @@ bool database_give_way(struct world *world, uint8_t h, const struct copy_order *
 	    !arrives(world, order->primary, h) || !arrives(world, h, order->primary))
 		return false;
 	const bool is_foreign = db->id != from->id;
+	if (db->has_user_data)
+		check_discarded(world, h);
 	if (db->id != 0 &&
 	    (is_foreign || (!order->may_rewind && !writes_include(world, from->log, db->log)))) {
 		story_tell(world, h, "(its copy is kept aside)");
@@ -275,6 +274,7 @@ static void create(struct world *world, uint8_t h, uint32_t id)
 {
 	struct database *db = database_of(world, h);
 	db->id = id;
+	db->has_user_data = false;
 	db->synced = db->log.position;
 	enter(db, draw_demoted(world, db, true));
 	check_created(world, h);
@@ -324,6 +324,12 @@ bool database_obey(struct world *world, uint8_t h, const struct copy_order *orde
 	return true;
 }
 
+bool database_is_blank(const struct database *db)
+{
+	return db->id == 0 && db->log.branch == db->installed.branch &&
+	       db->log.position == db->installed.position;
+}
+
 void database_status(const struct world *world, uint8_t h, struct copy_status *status)
 {
 	const struct database *db = &world->hosts[h].database;
@@ -333,9 +339,9 @@ void database_status(const struct world *world, uint8_t h, struct copy_status *s
 	status->can_reload = true;
 	status->rewinds_at_start = db->has_crashed;
 	status->data = db->id;
-	const bool is_as_installed = db->id == 0 && db->log.branch == db->installed.branch &&
-	                             db->log.position == db->installed.position;
-	status->user_data = is_as_installed ? USER_DATA_NONE : USER_DATA_POSSIBLE;
+	status->user_data = db->has_user_data       ? USER_DATA_PRESENT
+	                    : database_is_blank(db) ? USER_DATA_NONE
+	                                            : USER_DATA_POSSIBLE;
 	status->position = db->log.position;
 	status->durable = db->synced;
 	if (db->state == COPY_REPLICA && db->replay_stops_at != 0)
@@ -367,6 +373,21 @@ void database_empty(struct world *world, uint8_t h)
 	db->id = 0;
 	db->log = (struct writes){0};
 	db->synced = 0;
+	db->has_user_data = false;
+}
+
+void database_install(struct world *world, uint8_t h, bool has_user_data)
+{
+	struct database *db = database_of(world, h);
+	database_empty(world, h);
+	enter(db, COPY_STOPPED);
+	begin_branch(world, db);
+	db->synced = db->log.position = (uint64_t)rng_between(&world->rng, 1, 100);
+	db->has_user_data = has_user_data;
+	if (has_user_data)
+		check_dumped(world, h);
+	else
+		db->installed = db->log;
 }
 
 void database_back_up(struct world *world, uint8_t h)
@@ -382,6 +403,7 @@ void database_restore(struct world *world, uint8_t h)
 	/* The backup may be one of a primary that was shut down for it. */
 	enter(db, draw_stopped(db->backup));
 	db->id = db->backup_id;
+	db->has_user_data = false;
 	db->log = db->restored = db->backup;
 	db->synced = db->log.position;
 	check_restored(world, h);

@@ -40,6 +40,7 @@ struct database {
 	bool is_broken;          /* it does not start */
 	bool is_stalled;         /* it stays connected, and receives nothing */
 	bool has_crashed;        /* as a primary, and has not run since */
+	bool has_user_data;      /* it has no id, and an operator has put it there */
 	bool has_kept;           /* as in copy_status */
 	int64_t complete_at;     /* it last had all that its primary had */
 	struct writes installed; /* what the package has made, which is no user data */
@@ -68,6 +69,10 @@ void database_status(const struct world *world, uint8_t host, struct copy_status
 /* Its process dies; what was not synced is lost with `power`, or if it is asynchronous. */
 void database_crash(struct world *world, uint8_t host, bool power);
 void database_empty(struct world *world, uint8_t host);
+/* Replaces the copy by one without an id: a dump, or what the package makes. */
+void database_install(struct world *world, uint8_t host, bool has_user_data);
+/* The copy is what the package has made. */
+bool database_is_blank(const struct database *db);
 void database_back_up(struct world *world, uint8_t host);
 void database_restore(struct world *world, uint8_t host);
 void database_promote_by_hand(struct world *world, uint8_t host);
