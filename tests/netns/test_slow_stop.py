@@ -72,6 +72,30 @@ def test_a_host_whose_stop_is_late_resets_itself_in_time(make, tmp_path, fault):
     assert "its stop has not succeeded" in reason.read_text()
 
 
+@pytest.mark.parametrize("edit", ["moved", "renamed", "renamed in a full file"])
+def test_a_host_that_nobody_hears_resets_itself_for_an_orphan(make, tmp_path, edit):
+    count = 63 if edit.endswith("full file") else 1
+    others = [Role(f"r{i}", f"10.77.0.{100 + i}/24", nodes=["beta", "alpha"]) for i in range(count)]
+    ledger = ledger_of(make, tmp_path, "15s", others=others)
+    cluster, web = ledger.cluster, ledger.cluster.roles[0]
+    if edit == "moved":
+        cluster.wait_up_on_best("r0", "beta")
+        others[0].resources = web.resources
+        web.resources = {"idle": {"type": "process", "command": "/bin/sleep 1000"}}
+    else:
+        web.name = "shop"
+    alpha = expect_reset(cluster)
+    ledger.stick("alpha")
+    cluster.write_configuration()
+    for name in ("w1", "beta"):
+        cluster.must(name, "reload")
+    cluster.command("alpha", "reload")
+    cluster.isolate("alpha")
+    wait_alone_on_beta(ledger)
+    assert not alpha.host.is_on()
+    cluster.power_off("alpha")
+
+
 def test_a_daemon_that_exits_with_a_failed_stop_resets_the_host(make, tmp_path):
     ledger = ledger_of(make, tmp_path, "1s")
     alpha = expect_reset(ledger.cluster)
