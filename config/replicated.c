@@ -91,7 +91,7 @@ static const struct shipped {
      {"disk", ""}},
     {"mariadb",
      "mysql",
-     "accept_killed_commits, accept_nontransactional, accept_unlogged_writes, basedir, ca, "
+     "accept_nontransactional, accept_unguarded, accept_unlogged_writes, basedir, ca, "
      "config, copy_port, data, listen, log, options, port, tls",
      {"data", "config"}},
     {"postgresql",

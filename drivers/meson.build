@@ -13,7 +13,7 @@ install_data('reach.py', 'seal.py', install_dir: drivers_directory)
 libraries = {
   'postgresql-shim': ['shim/commits.c', 'shim/settings.c', 'shim/unlogged.c',
   'shim/sockets.c', 'preload/reach.c'],
-  'libfailoverd-mariadb': ['preload/mariadb.c'],
+  'libfailoverd-mariadb': ['preload/mariadb.c', 'preload/mariadb_guard.c'],
   'libfailoverd-reach': ['preload/listeners.c', 'preload/reach.c'],
 }
 foreach name, sources : libraries
@@ -23,7 +23,7 @@ foreach name, sources : libraries
       command: [cc.cmd_array(), '-std=c2x', '-D_GNU_SOURCE', '-O2', '-s', '-fPIC', '-shared',
         '-fvisibility=' + visibility, '-Wl,-z,relro,-z,now', hardening[0], '@INPUT@',
         '-o', '@OUTPUT@'],
-      depend_files: ['shim/shim.h', 'preload/reach.h'],
+      depend_files: ['shim/shim.h', 'preload/mariadb.h', 'preload/reach.h'],
       install: true, install_dir: drivers_directory)
   else
     shared_module(name, sources, name_prefix: '', gnu_symbol_visibility: visibility,

@@ -5,14 +5,14 @@
     client     connections, through PyMySQL
     server     the server process
     listening  where the server can be reached
-    commits    the library that holds killed commits, and notices unlogged writes
+    guard      the library with which the server refuses what would lose commits
+    commits    releases commits whose acknowledgement was lost
     tables     the users' tables
     tls        how a node authenticates the other
     access     the accounts, and connections to the other node
     gtid       positions, and whether one history contains another
     binlog     the transactions in a binary log or relay log
     retention  hard links that keep relay logs which an operator has deleted
-    gaps       commits that a replica has skipped
     canary     servers that were started without the driver
     relay      what a replica has received but not applied
     events     scheduled events

@@ -18,8 +18,6 @@ GRANTS = (
     "REPLICATION SLAVE, SLAVE MONITOR ON *.*",
     "SELECT (db, name, modified, status) ON mysql.event",
 )
-#: A right on this database, which does not exist, tells the other node of layout.UNLOGGED.
-UNLOGGED_SIGN = "failoverdunlogged"
 CHECK_EVERY = 5  # seconds
 UNKNOWN_THREAD = 1094
 NO_SUCH_ACCOUNT = (1133, 1141)
@@ -52,7 +50,7 @@ def end_sessions(server: Server, ids: list[str]) -> None:
 
 def end_clients(server: Server) -> None:
     """Closes all client sessions. Do not call this while a commit is waiting: in a server that
-    lacks the library of commits.py, that would acknowledge the other commits in its group."""
+    lacks the library of guard.py, that would acknowledge the other commits in its group."""
     spared = (USER, LOCAL_USER, "system user", "event_scheduler")
     sessions = server.sql.rows("SHOW PROCESSLIST")
     end_sessions(server, [each["Id"] for each in sessions if each["User"] not in spared])
@@ -79,7 +77,6 @@ def repair_local_account(server: Server) -> None:
 def description(server: Server) -> str:
     """Text that changes when the account, the credentials or the server process changes."""
     rows = show(server, f"GRANTS FOR {ACCOUNT}") + show(server, f"CREATE USER {ACCOUNT}")
-    rows += [[UNLOGGED_SIGN]] * server.has(layout.UNLOGGED)
     return f"{digest()} {server.own_pid()} {driver.sha256(repr(rows).encode()).hex()}"
 
 
@@ -90,11 +87,10 @@ def admit(server: Server) -> None:
         return
     if tls.provide(server):
         server.sql.run("FLUSH LOCAL SSL")
-    grants = [*GRANTS, *[f"SELECT ON {UNLOGGED_SIGN}.*"] * server.has(layout.UNLOGGED)]
     server.sql.run(
         f"CREATE OR REPLACE USER {ACCOUNT} IDENTIFIED BY '{password()}'"
         f" REQUIRE {'SSL' if driver.wants_tls() else 'NONE'} PASSWORD EXPIRE NEVER",
-        *(f"GRANT {grant} TO {ACCOUNT}" for grant in grants),
+        *(f"GRANT {grant} TO {ACCOUNT}" for grant in GRANTS),
         "FLUSH LOCAL HOSTS",  # failed handshakes may have got the other node blocked
     )
     if not before.startswith(digest()):

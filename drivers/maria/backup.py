@@ -19,7 +19,7 @@ import time
 import driver
 import trees
 from driver import Failure
-from maria import client, commits, layout, places, transfer
+from maria import client, layout, places, transfer
 from maria.server import Server
 from maria.transfer import Channel
 
@@ -152,7 +152,6 @@ def send_copy(server: Server, channel: Channel) -> None:
         channel.send(transfer.ALIVE)
         time.sleep(0.2)
     is_still = server.sql.counters(SEMI_SYNC)["status"] == "ON"
-    unlogged_at = commits.unlogged_at(server)
     for _ in range(4):
         trees.delete(server.own(SCRATCH))
         os.mkdir(server.own(SCRATCH), 0o700)
@@ -162,8 +161,6 @@ def send_copy(server: Server, channel: Channel) -> None:
             channel.send(transfer.AGAIN)
             is_still = not is_still
         else:
-            if commits.unlogged_at(server) == unlogged_at:
-                driver.remove(server.file(layout.UNLOGGED))
             return channel.send(transfer.DONE, json.dumps(facts).encode())
     raise Failure("no backup can finish, because commits wait for a replica intermittently")
 

@@ -84,7 +84,7 @@ def must_keep(server: Server) -> bool:
         return True
     if not server.data_id():
         return not server.has(UNFINISHED)
-    is_watched = not any(map(server.has, (WAS_KEPT, layout.ALTERED, layout.UNLOGGED)))
+    is_watched = not any(map(server.has, (WAS_KEPT, layout.ALTERED)))
     return aside.is_unexpected(server.data_id()) or not is_watched
 
 

@@ -6,7 +6,7 @@ import os
 import driver
 import trees
 from driver import Failure
-from maria import layout, preflight, relay
+from maria import guard, layout, preflight, relay
 from maria.server import Server
 
 NEW = "new"  # a directory in DATA/.failoverd
@@ -63,6 +63,8 @@ def create(server: Server) -> None:
     server.claim()
     relay.note(server)
     server.start_alone()
+    if not server.data_id():
+        guard.require(guard.is_active(server.sql))
     apply_relay_logs(server)
     # Write a first transaction, because an empty position would match any history.
     server.sql.run("SET sql_log_bin = 1", "FLUSH PRIVILEGES")

@@ -21,7 +21,6 @@ ALTERED = "failoverd.altered"  # the reason why the GTIDs may not describe the d
 INCOMPLETE = "failoverd.incomplete"  # the reason why the copy may lack acknowledged commits
 CANARY = "failoverd.canary"  # the path of the canary; see canary.py
 RETAINED = "failoverd.relay."  # the stem of the links; see retention.py
-UNLOGGED = "failoverd.unlogged"  # a session has written with sql_log_bin = 0; see commits.py
 EVENTS = "failoverd.events"  # see events.py
 RELAY = "failoverd-relay"  # the stem of the relay logs
 RECEIVED = "failoverd.received"  # see relay.py
@@ -31,6 +30,7 @@ OWN = ".failoverd"
 # Files in that directory.
 MANAGED = "managed"  # failoverd-mariadb.conf looks for it
 CONFINED = "confined"  # no server has been opened to all networks here; see listening.py
+STRICT = "strict"  # no upgrade from release 0.10.0 is under way; see guard.py
 ADDRESSES = "addresses"  # see reach.py
 PROCESS = "process"  # identifies the server that the driver has started last
 PROMOTED = "promoted"  # identifies the server that may have been made writable
@@ -40,7 +40,6 @@ ADMITTED = "admitted"  # a digest of the credentials that the running server has
 BINLOG_INDEX = "binlog-index"  # the path of the list of binary logs
 WRITER = "writer"  # the server_id of a primary that may have left unacknowledged commits
 REWOUND = "rewound-binlog"  # the last binary log as it was before the last rewind
-CHECKPOINT = "checkpoint"  # see gaps.py
 LOGIN = "login.cnf"  # an option file with the driver's local account
 
 WRITTEN_TO = "it was written to as a replica: let only administrators have READ_ONLY ADMIN"
@@ -60,6 +59,11 @@ SEMI_SYNC = {
 }
 #: With these, a commit is on the disks of both nodes when it is acknowledged.
 DURABLE = {"sync_binlog": "1", "innodb_flush_log_at_trx_commit": "1", "sync_relay_log": "1"}
+#: With any of these, a replica would skip commits.
+FILTERS = (
+    "replicate_do_db replicate_do_table replicate_ignore_db replicate_ignore_table"
+    " replicate_rewrite_db replicate_wild_do_table replicate_wild_ignore_table"
+).split()
 #: These settings are given on the command line, which overrides the option files.
 REQUIRED = {
     **SEMI_SYNC,
@@ -200,13 +204,12 @@ class Layout:
         """Creates DATA/.failoverd, which keeps the distribution's unit from starting the server."""
         os.makedirs(self.own(), 0o700, exist_ok=True)
         if not os.path.exists(self.own(MANAGED)):
-            driver.write(self.own(CONFINED), "")
-            driver.write(self.own(MANAGED), "")
+            for name in (CONFINED, STRICT, MANAGED):
+                driver.write(self.own(name), "")
             driver.sync(self.data)
 
     def is_from_older_release(self) -> bool:
-        """Whether release 0.10.0 has run the server here. No new rule may lock its clients out, or
-        keep the role from moving during the upgrade."""
+        """Whether release 0.10.0 has run the server here. No new rule may lock its clients out."""
         return os.path.exists(self.own(MANAGED)) and not os.path.exists(self.own(CONFINED))
 
     def is_whole(self) -> bool:

@@ -11,11 +11,12 @@ MAX_NODES = 2
 OLDEST = (10, 11)
 #: Options with which a replica would lack commits, or the driver could not do its work.
 FORBIDDEN = (
-    "binlog_do_db binlog_ignore_db replicate_do_db replicate_do_table replicate_ignore_db"
-    " replicate_ignore_table replicate_rewrite_db replicate_wild_do_table"
-    " replicate_wild_ignore_table slave_skip_errors encrypt_binlog skip_grant_tables"
-    " skip_log_bin disable_log_bin innodb_read_only"
-).split()
+    layout.FILTERS
+    + (
+        "binlog_do_db binlog_ignore_db slave_skip_errors encrypt_binlog skip_grant_tables"
+        " skip_log_bin disable_log_bin innodb_read_only"
+    ).split()
+)
 #: The endings of options whose values must not be in the process list.
 SECRET_OPTIONS = ("password", "token", "filekey")
 
@@ -47,11 +48,11 @@ def check(server: layout.Layout) -> None:
 
 def check_seed(server: layout.Layout) -> None:
     """What only data that is new to the role is refused for, so that no role stays down."""
-    from maria import commits, tables
+    from maria import guard, tables
 
     for word in driver.param("options", "").split():
         if (name := word.partition("=")[0]).endswith(SECRET_OPTIONS):
             raise Failure(f"any user could read {name} in param.options: use an option file")
-    commits.check()
+    guard.require(guard.can_load())
     if os.path.isdir(server.data):
         tables.check(server)

@@ -42,20 +42,21 @@ def begin_new_history(server: Server) -> None:
 
 def finish_replication(server: Server) -> None:
     """An incomplete copy is never promoted, because the daemon may have decided on the promotion
-    before the status showed the gap. With --accept-data-loss, `create` removes the mark first."""
-    from maria import gaps, relay
+    before the status showed that. With --accept-data-loss, `create` removes the mark first."""
+    from maria import relay
 
     if reason := driver.read(server.file(layout.INCOMPLETE)):
         raise Failure(reason)
     try:
         relay.apply_rest(server, is_promotion=True)
     except relay.Mismatch as failure:
-        gaps.mark_incomplete(server, str(failure))
+        relay.mark_incomplete(server, str(failure))
         raise
 
 
 def allow_writes(server: Server) -> None:
-    """A session keeps the tx_read_only with which it began, so the replica's clients reconnect."""
+    """A session keeps the tx_read_only with which it began, so the replica's clients reconnect.
+    The guard takes that setting as the sign of a primary."""
     from maria import access
 
     server.sql.run("SET GLOBAL gtid_strict_mode = 1, GLOBAL tx_read_only = 0")

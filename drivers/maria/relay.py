@@ -11,7 +11,7 @@ import time
 
 import driver
 from driver import Failure
-from maria import access, binlog, gaps, gtid, layout, retention
+from maria import access, binlog, gtid, layout, retention
 from maria.client import literal
 
 TYPE_CHECKING = False
@@ -84,7 +84,6 @@ def stop_waiting(server: "Server") -> None:
 def start_threads(server: "Server", statement: str, may_be_parallel: bool) -> None:
     """The SQL thread inherits tx_read_only, and init_slave turns that off. The threads of parallel
     replication do not run init_slave, so the setting has to be off while they are created."""
-    gaps.expect_start(server)
     if server.sql.value("@@slave_parallel_threads") == "0":
         return server.sql.run(statement)
     mode = server.settings().get("slave_parallel_mode", "optimistic") if may_be_parallel else "none"
@@ -167,9 +166,12 @@ def await_applied(server: "Server", target: list[gtid.Gtid], is_promotion: bool)
             access.end_clients(server)
 
 
-def check_gaps(server: "Server") -> None:
-    if reason := gaps.check(server):
-        raise Mismatch(reason)
+def mark_incomplete(server: "Server", reason: str) -> None:
+    """From now on the copy reports the position 0, so the daemon does not promote it unless an
+    operator accepts the loss, and replaces it as soon as there is a primary."""
+    for name in (layout.INCOMPLETE, layout.ALTERED, layout.DIVERGED):
+        driver.write(server.file(name), reason)
+    server.sql.run("STOP SLAVE IO_THREAD")  # it must acknowledge no further commits
 
 
 def discard(server: "Server") -> None:
@@ -177,7 +179,6 @@ def discard(server: "Server") -> None:
     if server.sql.row("SHOW SLAVE STATUS") or noted(server):
         server.sql.run("STOP SLAVE", "RESET SLAVE ALL", seconds=STOPPING)
     retention.clear(server)
-    gaps.forget(server)
     for path in (server.file(layout.RECEIVED), server.own(layout.FOLLOWING)):
         driver.remove(path)
 
@@ -187,7 +188,6 @@ def apply_rest(server: "Server", is_promotion: bool = False) -> None:
     target: list[gtid.Gtid] = []
     while True:
         state = stop_receiving(server)
-        check_gaps(server)
         received = state.get("Gtid_IO_Pos", "") if state.get("Using_Gtid") != "No" else ""
         is_applying = not has_lost_logs(server) and state.get("Slave_SQL_Running") == "Yes"
         # After a batch, the SQL thread still runs, but has no further logs.

@@ -109,6 +109,7 @@ def receive(server: Server, node: str, address: str) -> "str | None":
         f"""CHANGE MASTER TO master_host = {literal(address)}, master_port = {server.extra_port()},
             master_user = '{access.USER}', master_password = '{access.password()}',
             master_use_gtid = slave_pos, master_connect_retry = 1, master_heartbeat_period = 1,
+            ignore_server_ids = (), do_domain_ids = (), ignore_domain_ids = (),
             master_delay = 0, master_ssl = {verified:d},
             master_ssl_verify_server_cert = {verified:d},
             master_ssl_ca = {literal(tls.authority(server) if verified else "")}""",

@@ -159,6 +159,11 @@ class Server(layout.Layout):
     def waiting_commits(self) -> int:
         return int(self.sql.counters("Rpl_semi_sync_master_wait_sessions")[""])
 
+    def binary_logs(self) -> list[str]:
+        """The paths that the index lists, oldest first."""
+        index = os.path.join(self.data, self.sql.value("@@log_bin_index"))
+        return [os.path.join(self.data, name) for name in driver.read(index, "").splitlines()]
+
     def note_stranger(self) -> None:
         """A server that the driver has not started may write outside the binary log."""
         if not self.data_id() or not (pid := self.pid()) or self.own_pid():
@@ -221,12 +226,12 @@ class Server(layout.Layout):
 
     def preloads(self) -> dict[str, str]:
         """The variables with which the server loads the driver's libraries. A server that cannot
-        hold killed commits starts anyway, because only `create` may refuse that."""
+        load the guard starts anyway, because only `create` may refuse that."""
         import reach
-        from maria import commits, listening
+        from maria import guard, listening
 
-        libraries = [reach.library(commits.LIBRARY)] if commits.can_hold() else []
-        variables = {commits.UNLOGGED_VARIABLE: self.file(layout.UNLOGGED)}
+        libraries = [reach.library(guard.LIBRARY)] if guard.can_load() else []
+        variables = guard.variables(self)
         if listening.check(self):
             libraries.append(reach.library())
             variables.update(listening.variables(self))

@@ -63,18 +63,6 @@ def release(server: "Server", end: tuple[str, int]) -> None:
         driver.say(f"cannot release the commits that the replica has: {failure}")
 
 
-def has_third_replica(server: "Server", clients: int, expected: int) -> bool:
-    """The server takes the acknowledgement of any replica. An old connection of the other node
-    may linger for a moment."""
-    from maria import access
-
-    if clients <= expected:
-        return False
-    sessions = server.sql.rows("SHOW PROCESSLIST")
-    senders = [each["User"] for each in sessions if each["Command"] == "Binlog Dump"]
-    return clients > senders.count(access.USER) and set(senders) != {access.USER} and bool(senders)
-
-
 def forget_foreign_domains(server: "Server") -> None:
     """A dump that was made with --gtid sets gtid_slave_pos to the position of another server. No
     binary log has those transactions, so the replica could never catch up with them."""
@@ -111,10 +99,7 @@ def of_primary(server: "Server") -> "Facts":
     }
     node, clients = access.other_node(), int(counters["clients"])
     received = confirmed(server, node) if node and clients and driver.variable("SECRET") else None
-    if has_third_replica(server, clients, int(received is not None)):
-        # The daemon then takes the other node out of the in-sync set, and promises nothing false.
-        problem = "a third server acknowledges commits: turn its rpl_semi_sync_slave_enabled off"
-    elif received is not None:
+    if received is not None:
         # The server counts a transaction before it is on the disk, but sends it only afterwards.
         facts.update({f"replica.{node}": received, "durable": min(received, position)})
         if end and received >= position:
@@ -150,11 +135,11 @@ def hindrance(state: dict[str, str]) -> "str | None":
 
 
 def of_replica(server: "Server") -> "Facts":
-    from maria import gaps, gtid, relay
+    from maria import gtid, relay
 
     variables, state = server.sql.variables(*VARIABLES), server.sql.row("SHOW SLAVE STATUS")
     logged, replicated = variables["gtid_binlog_pos"], variables["gtid_slave_pos"]
-    if reason := gaps.check(server, logged) or driver.read(server.file(layout.INCOMPLETE)):
+    if reason := driver.read(server.file(layout.INCOMPLETE)):
         return {"state": "diverged", "position": 0, "detail": reason}
     has_lost_logs = relay.has_lost_logs(server)
     received = state.get("Gtid_IO_Pos", "") if state.get("Using_Gtid") != "No" else ""

@@ -13,7 +13,7 @@ SYSTEM_DATABASES = ("mysql", "sys", "performance_schema", "lost+found", layout.O
 ENGINES = {".MYI": "MyISAM", ".MAI": "Aria", ".CSV": "CSV", ".ARZ": "ARCHIVE"}
 #: A MEMORY table has only its definition, which begins with these bytes and this fourth one.
 DEFINITION, MEMORY = b"\xfe\x01", b"\x06"
-ACCEPT = "`param.accept_nontransactional = yes`"
+ADVICE = "and can lose rows: use ENGINE=InnoDB, or add `param.accept_nontransactional = yes`"
 
 
 def databases(server: layout.Layout) -> list[str]:
@@ -54,4 +54,4 @@ def unsafe(database: str) -> "str | None":
 
 def check(server: layout.Layout) -> None:
     for table in filter(None, map(unsafe, databases(server))):
-        raise Failure(f"{table}, and can lose rows: use InnoDB, or add {ACCEPT}")
+        raise Failure(f"{table}, {ADVICE}")

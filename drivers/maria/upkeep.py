@@ -9,7 +9,7 @@ import os
 
 import driver
 from driver import Failure
-from maria import access, commits, donor, gaps, gtid, layout, listening, tables
+from maria import access, donor, gtid, guard, layout, listening, tables
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -39,11 +39,8 @@ def copy_warnings(server: "Server") -> "Iterator[str]":
         yield "no copy can be made: install the package mariadb-backup"
     if trouble := driver.read(server.own(donor.TROUBLE)):
         yield f"no copy can be made: set another param.copy_port ({trouble})"
-    index = server.sql.value("@@log_bin_index")
-    for name in driver.read(os.path.join(server.data, index), "").splitlines()[:-1]:
-        if not os.path.exists(os.path.join(server.data, name)):
-            yield "a binary log was deleted by hand: use PURGE BINARY LOGS to fix the index"
-            return
+    if not all(map(os.path.exists, server.binary_logs()[:-1])):
+        yield "a binary log was deleted by hand: use PURGE BINARY LOGS to fix the index"
 
 
 def full_directory(server: "Server") -> "str | None":
@@ -70,8 +67,6 @@ def session_warnings(server: "Server", is_primary: bool) -> "Iterator[str]":
 
 def setting_warnings(server: "Server", is_primary: bool) -> "Iterator[str]":
     now = server.sql.variables(*EXPECTED, "event_scheduler")
-    for name in gaps.filters(server):
-        yield f"a replica with a filter loses commits: clear {name}"
     for name, value in EXPECTED.items():
         if now[name].replace("1", "ON") != value:
             yield f"the copies can diverge: SET GLOBAL {name} = {value}"
@@ -110,7 +105,6 @@ class Upkeep:
         self.found: list[str] = []
         #: Why a planned move to this replica could lose data.
         self.obstacles: list[str] = []
-        self.primary_has_unlogged = False
         self.differences: list[str] = []
         self.tables: dict[str, tuple[int, "str | None"]] = {}
 
@@ -124,31 +118,14 @@ class Upkeep:
                 self.tables[path] = before if is_known else (changed_at, tables.unsafe(path))
             except (FileNotFoundError, PermissionError):  # dropped just now, or no database
                 continue
-        return [
-            f"use ENGINE=InnoDB, or a crash can lose rows: {table} ({tables.ACCEPT} accepts that)"
-            for _, table in self.tables.values()
-            if table
-        ][:1]
-
-    def losses(self, server: "Server", follows: str) -> list[str]:
-        """The data that one copy may have, and the other not."""
-        try:
-            if follows:
-                grants = access.peer(server, follows, ANSWER).query("SHOW GRANTS")
-                self.primary_has_unlogged = access.UNLOGGED_SIGN in repr(grants)
-        except Failure:
-            pass
-        has_unlogged = self.primary_has_unlogged or server.has(layout.UNLOGGED)
-        return [
-            *filter(None, [commits.unlogged_problem(has_unlogged)]),
-            *self.table_warnings(server),
-        ]
+        return [f"{table}, {tables.ADVICE}" for _, table in self.tables.values() if table][:1]
 
     def run(self, server: "Server", is_primary: bool, follows: str) -> list[str]:
         if follows and server.is_due("compare", COMPARE_EVERY if not self.differences else 0):
             self.differences = differences(server, follows)
-        losses = self.losses(server, follows)
-        self.obstacles = [] if is_primary or server.is_from_older_release() else losses
+        guard.finish_upgrade(server, ANSWER)
+        losses = self.table_warnings(server)
+        self.obstacles = losses if guard.is_strict(server) and not is_primary else []
         bound = server.sql.value("@@bind_address")
         return [
             *losses,
@@ -156,7 +133,8 @@ class Upkeep:
             *session_warnings(server, is_primary),
             *(copy_warnings(server) if is_primary else []),
             *self.differences,
-            *filter(None, [listening.warning(server, bound), commits.warning(server)]),
+            *filter(None, [listening.warning(server, bound)]),
+            *guard.warnings(server),
         ]
 
 

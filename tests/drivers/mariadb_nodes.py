@@ -112,6 +112,12 @@ class Node(loopback.Node):
             check=False,
         )
 
+    def as_driver(self, *statements):
+        """The guard lets this account do anything, as a server without a guard lets any."""
+        login = self.data / ".failoverd/login.cnf"
+        with pymysql.connect(unix_socket=f"{self.top}/socket", read_default_file=login) as link:
+            return ask(link, *statements)
+
     def take_files(self, source):
         """Of a stopped server. Without their seal, they do not count as a restored backup."""
         ignored = shutil.ignore_patterns(".failoverd", "failoverd.seal")
@@ -123,12 +129,26 @@ class Node(loopback.Node):
         assert facts["state"] == "primary", self.output
         return facts
 
+    def accept(self, risk):
+        """Restarts the primary with a parameter, which later verbs do not have."""
+        self.run("stop")
+        self.run("start", **{f"PARAM_accept_{risk}": "yes"})
+        self.reaches("replica")
+        self.lead()
+
 
 def ask(connection, *statements):
     with connection.cursor() as cursor:
         for statement in statements:
             cursor.execute(statement)
         return cursor.fetchall()
+
+
+def is_refused_with(node, words, *statements):
+    """The last statement has to fail."""
+    with node.connect() as connection, pytest.raises(pymysql.MySQLError) as refusal:
+        ask(connection, *statements)
+    return "failoverd refuses" in str(refusal.value) and words in str(refusal.value)
 
 
 @pytest.fixture(name="version", scope="module", params=["installed", "11.8"])

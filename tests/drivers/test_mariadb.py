@@ -9,7 +9,6 @@ import pymysql
 import pytest
 from loopback import OTHER_ID
 from mariadb_nodes import (  # noqa: F401 (fixtures)
-    PORT,
     ask,
     choose_version,
     make_nodes,
@@ -116,7 +115,7 @@ def test_following_acknowledges_no_commit_that_waits_on_a_demoted_primary(pair):
 def test_a_change_of_the_waiting_is_reported_and_undone(pair):
     alpha, beta = pair
     for change in "master_enabled = 0", "master_timeout = 1", "master_wait_point = AFTER_COMMIT":
-        alpha.sql(f"SET GLOBAL rpl_semi_sync_{change}")
+        alpha.as_driver(f"SET GLOBAL rpl_semi_sync_{change}")
         facts = alpha.status()
         assert facts["waits-for"] == "alpha" and change.split()[0] in facts["detail"]
         assert alpha.run("wait-for", WAIT_FOR="beta")["waits-for"] == "beta"
@@ -260,23 +259,6 @@ def test_a_commit_whose_acknowledgement_was_lost_is_released(pair):
     waiting.result()
 
 
-def test_a_third_replica_that_acknowledges_is_reported(pair, make, template):
-    alpha, _ = pair
-    gamma = make("gamma")
-    gamma.take_files(template)
-    gamma.start_by_hand("--server-id=3", "--rpl-semi-sync-slave-enabled")
-    gamma.sql(
-        f"SET GLOBAL gtid_slave_pos = '{alpha.value('@@gtid_binlog_pos')}'",
-        f"CHANGE MASTER TO master_host = '{alpha.address}', master_port = {PORT}, master_ssl = 0,"
-        " master_user = 'admin', master_password = 'admin', master_use_gtid = slave_pos",
-        "START SLAVE",
-    )
-    facts = until(lambda: "detail" in (facts := alpha.status()) and facts)
-    assert "third server" in facts["detail"] and "replica.beta" not in facts
-    gamma.sql("STOP SLAVE", "SET GLOBAL rpl_semi_sync_slave_enabled = 0", "START SLAVE")
-    until(lambda: "replica.beta" in alpha.status(), "an asynchronous replica does no harm")
-
-
 def test_clients_that_use_up_the_connections_stop_neither_driver_nor_replica(pair):
     alpha, beta = pair
     beta.run("follow")
@@ -330,7 +312,7 @@ def test_a_new_secret_locks_the_old_one_out_and_a_dropped_account_comes_back(pai
     beta.run("follow")
     beta.refuses("follow", "certificate verify failed", PRIMARY="alpha")
     beta.variables["SECRET"] = "another"
-    alpha.sql("SET sql_log_bin = 0", "DROP USER failoverd_replication")
+    alpha.as_driver("SET sql_log_bin = 0", "DROP USER failoverd_replication")
     alpha.status()
     beta.follow(alpha)
 
@@ -344,7 +326,7 @@ def test_a_replica_does_not_reconnect_to_a_false_primary(pair, options):
     alpha.configure("skip-ssl" if "PARAM_tls" in options else "")
     restart(alpha)
     alpha.lead()
-    alpha.sql(
+    alpha.as_driver(
         "SET sql_log_bin = 0",
         account.replace("CREATE", "CREATE OR REPLACE").replace("REQUIRE SSL", ""),
         "GRANT REPLICATION SLAVE ON *.* TO failoverd_replication",

@@ -140,6 +140,7 @@ def test_a_copy_begins_anew_when_commits_begin_to_wait(alpha, beta):
     ],
 )
 def test_a_waiting_statement_that_cannot_be_undone_is_named(alpha, beta, statement):
+    alpha.accept("nontransactional")
     alpha.sql(*(f"CREATE TABLE {name} (a int) ENGINE={name}" for name in ("aria", "myisam")))
     alpha.run("wait-for", WAIT_FOR="beta")
     before = alpha.value("@@gtid_binlog_pos")
@@ -180,12 +181,6 @@ def test_old_data_is_kept_unless_the_primary_has_it(
     assert place.name.startswith(kind) and f"is kept in {place}" in beta.output
     assert before.items() <= contents(place).items()
     assert "kept" not in beta.run("clear") and kept(beta) == [place]
-
-
-def test_old_data_with_unlogged_writes_is_kept(alpha, beta):
-    (beta.data / "failoverd.id").write_text(ID)
-    (beta.data / "failoverd.unlogged").touch()
-    assert beta.run("rebuild", PRIMARY="alpha", MAY_REWIND="yes")["kept"] == "yes" and kept(beta)
 
 
 def test_a_rebuild_survives_being_killed_at_each_step(alpha, beta):

@@ -104,13 +104,13 @@ def test_a_killed_commit_whose_acknowledgement_was_lost_is_released(pair):
 def test_a_server_without_the_library_is_not_seeded_but_keeps_running(make, template):
     node = unseeded(make, template)
     without_library(node, "mariadb")
-    node.refuses("create", "add `param.accept_killed_commits = yes`")
+    node.refuses("create", "add `param.accept_unguarded = yes`")
     assert not (node.data / ".failoverd").exists()
-    node.run("create", PARAM_accept_killed_commits="yes")
+    node.run("create", PARAM_accept_unguarded="yes")
     node.run("start")
     node.lead()
-    assert warns(node, "KILL can lose commits", "`param.accept_killed_commits = yes`")
-    node.variables["PARAM_accept_killed_commits"] = "yes"
+    assert warns(node, "KILL and SET can lose commits", "`param.accept_unguarded = yes`")
+    node.variables["PARAM_accept_unguarded"] = "yes"
     assert is_quiet(node)
 
 
@@ -128,35 +128,6 @@ def test_a_table_without_transactions_is_seeded_only_if_that_is_accepted(make, t
     node.variables["PARAM_accept_nontransactional"] = "yes"
     node.seed()
     assert is_quiet(node)
-
-
-def test_a_later_table_without_transactions_stops_moves(pair):
-    alpha, beta = pair
-    alpha.sql("CREATE TABLE odd (a int) ENGINE=MyISAM")
-    assert warns(beta, "app.odd is MyISAM") and beta.facts()["ready"] == "no"
-    assert "`param.accept_nontransactional = yes`" in beta.facts()["detail"]
-    assert "ready" not in beta.run("status", PARAM_accept_nontransactional="yes")
-    (beta.data / ".failoverd/confined").unlink()  # as release 0.10.0 leaves a node
-    assert warns(beta, "app.odd is MyISAM") and "ready" not in beta.facts()
-
-
-@pytest.mark.parametrize("tls", ["--skip-ssl", "--ssl"])
-def test_a_write_without_the_binary_log_stops_moves_until_the_next_copy(pair, tls):
-    alpha, beta = pair
-    alpha.sql("SET sql_log_bin = 0", "SELECT * FROM words", "SET sql_log_bin = 1")
-    with pytest.raises(pymysql.ProgrammingError):
-        alpha.sql("SET sql_log_bin = 0", "INSERT INTO absent VALUES (1)")
-    alpha.sql("CREATE TABLE made SELECT 1", "ALTER TABLE made FORCE", "OPTIMIZE TABLE made")
-    assert "detail" not in alpha.status()
-    login = ["--no-defaults", "-h", alpha.address, f"-P{PORT}", "-uadmin", "-padmin", "app"]
-    hidden = "SET sql_log_bin = 0; INSERT INTO words VALUES ('hidden')"
-    options = [tls, "--skip-ssl-verify-server-cert"]
-    subprocess.run(["mariadb", *login, *options, "-e", hidden], check=True)
-    assert warns(alpha, "sql_log_bin = 0", "rebuild") and "ready" not in alpha.facts()
-    assert warns(beta, "sql_log_bin = 0", "rebuild") and beta.facts()["ready"] == "no"
-    assert "ready" not in beta.run("status", PARAM_accept_unlogged_writes="yes")
-    beta.join(alpha)
-    assert beta.words() == {"hidden"} and is_quiet(alpha) and is_quiet(beta)
 
 
 def test_user_data_is_told_from_what_the_package_made(make, template):

@@ -14,8 +14,6 @@ from mariadb_nodes import (  # noqa: F401 (fixtures)
 )
 from verbs import until
 
-PREPARE = "XA START 'x'", "INSERT INTO words VALUES ('xa')", "XA END 'x'", "XA PREPARE 'x'"
-
 
 def test_a_replica_is_not_trusted_after_the_primary_has_reset_its_gtids(pair):
     """The primary uses the same GTIDs again, so it accepts the position of the replica."""
@@ -63,26 +61,6 @@ def test_a_server_that_once_was_a_replica_can_be_followed(make, template):
     beta.join(alpha)
 
 
-@pytest.mark.parametrize("is_committed", [True, False])
-def test_a_crashed_primary_with_a_prepared_xa_transaction_gets_a_new_copy(pair, is_committed):
-    """A recovery leaves it prepared, even if the binary log has its XA COMMIT."""
-    alpha, beta = pair
-    ask(client := alpha.connect("app"), *PREPARE)
-    if is_committed:
-        beta.sql("STOP SLAVE", "SET GLOBAL rpl_semi_sync_slave_enabled = 0", "START SLAVE")
-        alpha.begin(lambda: ask(client, "XA COMMIT 'x'"))
-        until(beta.words)
-    alpha.crash()
-    beta.lead()
-    alpha.run("start", MAY_REWIND="yes", PRIMARY="beta")
-    alpha.reaches("replica")
-    assert "XA" in alpha.run("follow", PRIMARY="beta").get("detail", "")
-    alpha.join(beta)
-    if not is_committed:
-        beta.sql("XA COMMIT 'x'")
-    until(lambda: alpha.words() == {"xa"}, "both have the row")
-
-
 def test_a_move_waits_while_the_replica_applies_one_long_transaction(pair):
     """The trigger makes each row slow on the replica alone."""
     alpha, beta = pair
@@ -93,20 +71,6 @@ def test_a_move_waits_while_the_replica_applies_one_long_transaction(pair):
     alpha.sql("INSERT INTO words SELECT seq FROM seq_1_to_50")
     alpha.run("checkpoint")
     assert len(beta.words()) == 50
-
-
-@pytest.mark.parametrize(
-    "change",
-    [
-        "CHANGE MASTER TO ignore_domain_ids = (0)",
-        "SET GLOBAL replicate_events_marked_for_skip = FILTER_ON_SLAVE",
-    ],
-)
-def test_a_replica_that_filters_by_other_means_than_names_has_diverged(pair, change):
-    alpha, beta = pair
-    beta.sql("STOP SLAVE", change, "START SLAVE")
-    alpha.sql("SET skip_replication = 1", "INSERT INTO words VALUES ('dropped')", user="app")
-    assert "may lack commits" in beta.reaches("diverged")["detail"]
 
 
 def test_a_full_disk_is_named(make, template):
@@ -122,11 +86,7 @@ def test_a_full_disk_is_named(make, template):
 
 @pytest.mark.parametrize(
     "commands",
-    [
-        ["RESET SLAVE ALL"],
-        ["START SLAVE"],
-        ["CHANGE MASTER TO master_connect_retry = 5", "START SLAVE"],
-    ],
+    [["RESET SLAVE ALL"], ["START SLAVE"], ["CHANGE MASTER TO master_connect_retry = 5"]],
 )
 @pytest.mark.parametrize("is_restarted", [False, True])
 def test_a_promotion_applies_relay_logs_that_were_deleted_by_hand(pair, commands, is_restarted):
@@ -170,41 +130,6 @@ def test_applied_relay_logs_take_no_room(pair):
     assert links and all(link.stat().st_nlink == 2 for link in links)
 
 
-@pytest.mark.parametrize("how", ["counter", "position"])
-@pytest.mark.parametrize("verb", ["status", "promote"])
-def test_a_replica_that_has_skipped_a_commit_counts_as_rolled_back(pair, how, verb):
-    """The daemon promotes a copy below the durable position only with --accept-data-loss."""
-    alpha, beta = pair
-    beta.sql("STOP SLAVE SQL_THREAD")
-    alpha.write("skipped")
-    setting = f"gtid_slave_pos = '{alpha.value('@@gtid_binlog_pos')}'"
-    assert int(beta.status()["durable"]) > 0
-    setting = "sql_slave_skip_counter = 1" if how == "counter" else setting
-    beta.sql("STOP SLAVE", f"SET GLOBAL {setting}", "START SLAVE")
-    alpha.write("later")
-    until(lambda: beta.words() == {"later"}, "it skips one commit")
-    if verb == "promote":
-        beta.refuses("promote", "skipped")
-    facts = beta.status()
-    assert (facts["state"], facts["position"]) == ("diverged", "0") and "skipped" in facts["detail"]
-    assert "replica.beta" not in alpha.status()
-    beta.refuses("promote", "skipped")  # the daemon may have decided before that status
-    beta.seed()
-    assert beta.words() == {"later"}
-
-
-def test_a_skip_is_noticed_if_the_driver_starts_the_sql_thread(pair):
-    alpha, beta = pair
-    beta.sql("STOP SLAVE SQL_THREAD")
-    alpha.write("skipped")
-    alpha.crash()
-    beta.sql("SET GLOBAL sql_slave_skip_counter = 1")
-    if beta.attempt("promote") == 0:
-        assert beta.words() == {"skipped"}
-    else:
-        assert "skipped" in beta.output
-
-
 def test_data_loss_can_be_accepted_on_a_replica_that_cannot_apply_its_relay_log(pair):
     alpha, beta = pair
     beta.sql("STOP SLAVE SQL_THREAD", "SET sql_log_bin = 0", "INSERT INTO words VALUES ('twice')")
@@ -219,8 +144,8 @@ def test_transactions_that_a_replica_does_not_log_are_not_taken_for_skipped(pair
     alpha, beta = pair
     beta.sql("STOP SLAVE SQL_THREAD")
     alpha.sql(
-        "CREATE TABLE plain (a int) ENGINE = MyISAM",
-        *("XA START 'x'", "INSERT INTO plain VALUES (1)", "XA END 'x'", "XA PREPARE 'x'"),
+        "CREATE TABLE mysql.plain (a int) ENGINE = MyISAM",
+        *("XA START 'x'", "INSERT INTO mysql.plain VALUES (1)", "XA END 'x'", "XA PREPARE 'x'"),
         "XA COMMIT 'x'",
         "SET gtid_seq_no = 1000",
         "INSERT INTO words VALUES ('jumped')",

@@ -37,6 +37,7 @@ def login(node):
 
 def test_tables_without_transactions_are_named(pair):
     alpha, _ = pair
+    alpha.accept("nontransactional")
     alpha.sql("CREATE VIEW seen AS SELECT 1", "CREATE TABLE parts (a int) PARTITION BY KEY (a)")
     assert is_quiet(alpha)
     for engine in "MyISAM", "Aria", "MEMORY", "CSV":
@@ -48,6 +49,7 @@ def test_tables_without_transactions_are_named(pair):
 
 def test_a_resident_driver_notices_a_new_table_but_not_in_a_verb(pair):
     alpha, _ = pair
+    alpha.accept("nontransactional")
     alpha.sql("CREATE TABLE odd (a int) ENGINE=MyISAM")
     with alpha.resident() as run:
         assert "detail" not in run("checkpoint") and "app.odd" in run("status")["detail"]
@@ -59,7 +61,6 @@ def test_changed_settings_are_named_with_their_remedy(pair):
     alpha, beta = pair
     for node, name, value, remedy in [
         (alpha, "binlog_format", "STATEMENT", "binlog_format = ROW"),
-        (alpha, "replicate_ignore_db", "app", "clear replicate_ignore_db"),
         (beta, "gtid_strict_mode", "OFF", "gtid_strict_mode = ON"),
         (beta, "event_scheduler", "ON", "event_scheduler = OFF"),
         (beta, "sql_mode", "ANSI", "sql_mode differs from the primary"),
@@ -72,15 +73,6 @@ def test_changed_settings_are_named_with_their_remedy(pair):
         assert is_quiet(node)
     alpha.sql("CHANGE MASTER 'feed' TO master_host = '127.0.0.9'")
     assert warns(alpha, "RESET SLAVE 'feed' ALL")
-
-
-def test_a_replica_with_a_filter_has_diverged(pair):
-    alpha, beta = pair
-    beta.sql("STOP SLAVE", "SET GLOBAL replicate_ignore_db = app", "START SLAVE")
-    alpha.write("dropped")
-    assert "replicate_ignore_db" in beta.reaches("diverged")["detail"]
-    beta.join(alpha)
-    assert beta.words() == {"dropped"}
 
 
 def test_another_reader_of_the_binary_log_is_named_and_acknowledges_nothing(pair):

@@ -1,9 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """An operator works on a MariaDB replica by hand, and then the primary is lost."""
 
-from nodes.database import ADDRESS, ROLE
-
-REBUILT = "has been rebuilt"
+from nodes.database import ADDRESS
 
 
 def sql(cluster, name, statements):
@@ -16,7 +14,7 @@ def lag(cluster, name):
     cluster.ledger.wait_commit()
 
 
-def test_a_replica_is_promoted_after_a_reset_but_not_after_it_has_skipped_a_commit(mariadb):
+def test_a_replica_is_promoted_after_a_reset_and_after_an_attempt_to_skip_a_commit(mariadb):
     cluster = mariadb.boot().seed(period=0.2, at_address=2)
     ledger = cluster.ledger
 
@@ -31,26 +29,12 @@ def test_a_replica_is_promoted_after_a_reset_but_not_after_it_has_skipped_a_comm
     cluster.power_on("alpha")
     cluster.wait_in_sync()
 
-    skip = "SET GLOBAL sql_slave_skip_counter = 1; START SLAVE SQL_THREAD"
-    lag(cluster, "alpha")
-    rebuilds = cluster.log("alpha").count(REBUILT)
-    sql(cluster, "alpha", skip)
-    cluster.wait_for(lambda: cluster.log("alpha").count(REBUILT) > rebuilds, "a new copy", 60)
-    cluster.wait_in_sync()
-    ledger.compare_entries([cluster.address(name) for name in cluster.nodes])
-
     lag(cluster, "alpha")
     cluster.power_off("w1")
     cluster.power_off("beta")
-    sql(cluster, "alpha", skip)
+    skip = "SET GLOBAL sql_slave_skip_counter = 1"
+    cluster.shell("alpha", f"mariadb -e '{skip}' 2>&1 | grep 'failoverd refuses'")
+    sql(cluster, "alpha", "START SLAVE SQL_THREAD")
     cluster.power_on("w1")
-
-    def has_explained():
-        text = cluster.command("w1", "status")[1]
-        return all(part in text for part in ("waits for beta", "skipped", "--accept-data-loss"))
-
-    cluster.wait_for(has_explained, "the status explains why the role is down", 60)
-    cluster.settle("alpha", "w1")
-    cluster.must("alpha", "move", ROLE, "alpha", "--accept-data-loss", "--wait")
     ledger.wait_commit(server="alpha")
-    assert len(ledger.lost(ADDRESS)) <= 1
+    assert not ledger.violations(ADDRESS)
