@@ -13,6 +13,7 @@
     gtid       positions, and whether one history contains another
     binlog     the transactions in a binary log or relay log
     retention  hard links that keep relay logs which an operator has deleted
+    xa         XA transactions after a crash
     canary     servers that were started without the driver
     relay      what a replica has received but not applied
     events     scheduled events

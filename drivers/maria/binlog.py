@@ -4,6 +4,7 @@
 The format is described in the chapter "Replication Protocol" of the MariaDB Knowledge Base.
 """
 
+import os
 import struct
 import zlib
 
@@ -17,11 +18,21 @@ if TYPE_CHECKING:
 HEADER, MAGIC_BYTES, CHECKSUM_BYTES = struct.Struct("<4xBII6x"), 4, 4
 GTID_BODY = struct.Struct("<QIB")
 # Event types.
-QUERY, XID, TABLE_MAP, XA_PREPARE, GTID, COMPRESSED_QUERY = 2, 16, 19, 38, 162, 165
-#: Transaction flags: a single statement such as a schema change, and XA COMMIT or XA ROLLBACK.
-STANDALONE, COMPLETES_XA = 1, 128
-#: The header flag of an event that uses a temporary table, and the offset of the header flags.
-THREAD_SPECIFIC, FLAGS_OFFSET = 4, 17
+QUERY, STOP, XID, TABLE_MAP, XA_PREPARE, GTID, COMPRESSED_QUERY = 2, 3, 16, 19, 38, 162, 165
+#: Transaction flags: a single statement such as a schema change, and a step of an XA transaction.
+STANDALONE, XA = 1, 64 | 128
+
+
+def writer(path: str) -> bytes:
+    """The server_id of the server that has created the log."""
+    with open(path, "rb") as file:
+        return file.read(MAGIC_BYTES + HEADER.size)[9:13]
+
+
+def ends_with_shutdown(path: str) -> bool:
+    length = HEADER.size + CHECKSUM_BYTES
+    last = events(path, max(MAGIC_BYTES, os.path.getsize(path) - length))
+    return any(kind == STOP and len(event) == length for _, kind, event in last)
 
 
 def is_last(kind: int, event: bytes, flags: int) -> bool:
@@ -34,8 +45,8 @@ def is_last(kind: int, event: bytes, flags: int) -> bool:
 
 
 def events(path: str, start: int = MAGIC_BYTES) -> "Iterator[tuple[int, int, bytes]]":
-    """The offset, type and bytes of each event that may begin or end a transaction, or that
-    announces row changes."""
+    """The offset, type and bytes of each event that may begin or end a transaction, that
+    announces row changes, or that records a shutdown."""
     with open(path, "rb") as file:
         file.seek(start)
         content, offset = file.read(), 0
@@ -43,7 +54,7 @@ def events(path: str, start: int = MAGIC_BYTES) -> "Iterator[tuple[int, int, byt
         kind, _, length = HEADER.unpack_from(content, offset)
         if length < HEADER.size or offset + length > len(content):
             return  # a crash has torn the event, or the server is still writing it
-        if kind in (QUERY, XID, TABLE_MAP, XA_PREPARE, GTID, COMPRESSED_QUERY):
+        if kind in (QUERY, STOP, XID, TABLE_MAP, XA_PREPARE, GTID, COMPRESSED_QUERY):
             yield start + offset, kind, content[offset : offset + length]
         offset += length
 
@@ -67,7 +78,16 @@ class Transaction:
     def __init__(self, gtid: "Gtid", flags: int, first: str, offset: int) -> None:
         self.gtid, self.flags, self.offset = gtid, flags, offset
         self.first = self.last = first
-        self.has_rows = self.uses_temporary_table = False
+        self.has_changes = False
+        #: END, COMMIT or ROLLBACK, and the name of the XA transaction. END stands for XA PREPARE.
+        self.xa_step = self.xid = ""
+
+    def add(self, kind: int, event: bytes) -> None:
+        query = event[:-CHECKSUM_BYTES].rpartition(b"\0")[2] if self.flags & XA else b""
+        if kind == QUERY and query.startswith(b"XA "):
+            _, self.xa_step, self.xid = query.decode().split()
+        elif kind != XA_PREPARE:
+            self.has_changes = True
 
 
 def transactions(paths: "Iterable[str]") -> "Iterator[Transaction]":
@@ -77,10 +97,9 @@ def transactions(paths: "Iterable[str]") -> "Iterator[Transaction]":
         for offset, kind, event in events(path):
             if found := begins(kind, event):
                 current = Transaction(*found, path, offset)
-            elif current and kind == TABLE_MAP:
-                current.has_rows = True
-            elif current and is_last(kind, event, current.flags):
-                current.last = path
-                current.uses_temporary_table = bool(event[FLAGS_OFFSET] & THREAD_SPECIFIC)
-                yield current
-                current = None
+            elif current:
+                current.add(kind, event)
+                if kind not in (STOP, TABLE_MAP) and is_last(kind, event, current.flags):
+                    current.last = path
+                    yield current
+                    current = None

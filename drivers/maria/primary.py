@@ -45,6 +45,7 @@ def finish_replication(server: Server) -> None:
     before the status showed that. With --accept-data-loss, `create` removes the mark first."""
     from maria import relay
 
+    relay.recover_xa(server)
     if reason := driver.read(server.file(layout.INCOMPLETE)):
         raise Failure(reason)
     try:

@@ -11,7 +11,7 @@ import time
 
 import driver
 from driver import Failure
-from maria import access, binlog, gtid, layout, retention
+from maria import access, binlog, gtid, layout, retention, xa
 from maria.client import literal
 
 TYPE_CHECKING = False
@@ -174,6 +174,18 @@ def mark_incomplete(server: "Server", reason: str) -> None:
     server.sql.run("STOP SLAVE IO_THREAD")  # it must acknowledge no further commits
 
 
+def recover_xa(server: "Server") -> None:
+    """A replica has acknowledged an XA PREPARE that it loses in a crash. A primary has not, but its
+    replica may have that transaction."""
+    if xid := xa.recover(server):
+        reason = f"it has lost the prepared XA transaction {xid} in a crash"
+        if driver.read(server.own(layout.WRITER)):
+            driver.write(server.file(layout.ALTERED), reason)
+        else:
+            mark_incomplete(server, reason)
+    driver.remove(server.own(layout.UNRECOVERED))
+
+
 def discard(server: "Server") -> None:
     """Stops replication, and deletes the relay logs even if they are not fully applied."""
     if server.sql.row("SHOW SLAVE STATUS") or noted(server):
@@ -185,6 +197,7 @@ def discard(server: "Server") -> None:
 
 def apply_rest(server: "Server", is_promotion: bool = False) -> None:
     """Stops replication. The relay logs are deleted only after they are fully applied."""
+    recover_xa(server)
     target: list[gtid.Gtid] = []
     while True:
         state = stop_receiving(server)

@@ -76,9 +76,10 @@ def is_receiving(state: dict[str, str]) -> bool:
 
 
 def doubtful_xa(server: Server) -> "str | None":
-    """A recovery leaves a transaction prepared even if the binary log has its XA COMMIT."""
+    """An old primary may have prepared a transaction without logging it, or have undone the
+    entry in its log."""
     if driver.read(server.own(layout.WRITER)) and server.sql.rows("XA RECOVER"):
-        return "it has crashed with a prepared XA transaction, whose outcome it may have lost"
+        return "it has crashed with a prepared XA transaction, which the primary may lack"
     return None
 
 

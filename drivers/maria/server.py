@@ -256,6 +256,7 @@ class Server(layout.Layout):
         self.claim()
         for name in layout.CONNECTION_FILES:  # a power cut may have torn them; see relay.py
             driver.remove(self.file(name))
+        driver.write(self.own(layout.UNRECOVERED), "")
         words, variables, log = self.command(more or {}), self.preloads(), self.open_log()
         offset = len(driver.read(self.log(), ""))
         if pids := unit.spawn(words, {**layout.environment(), **variables}, self.log()):
