@@ -217,8 +217,8 @@ def fenced_by(sections):
     return "resources = app\n", "resources = app\nfence = before-takeover\n" + "".join(sections)
 
 
-def start_fenced(hosts):
-    return hosts.start(fenced_by(FAILING_FENCES))
+def start_fenced(hosts, *changes):
+    return hosts.start(fenced_by(FAILING_FENCES), *changes)
 
 
 def test_nothing_drops_a_node_that_is_still_to_be_fenced(hosts):
@@ -248,7 +248,7 @@ def test_a_start_drops_no_voter_until_a_reload_has_found_it_silent(hosts):
 
 
 def test_a_reboot_does_not_rename_a_role_whose_owner_is_still_to_be_fenced(hosts):
-    alpha, beta = start_fenced(hosts).cluster.nodes
+    alpha, beta = start_fenced(hosts, ("boot_wait = 20s", "boot_wait = 5s")).cluster.nodes
     others = [member for member in hosts.cluster.members if member is not alpha]
     until(lambda: all(role(one, "web")["vote"]["holder"] == "alpha" for one in others), "votes")
     alpha.kill()
@@ -258,7 +258,11 @@ def test_a_reboot_does_not_rename_a_role_whose_owner_is_still_to_be_fenced(hosts
         hosts.edit(member, RENAME)
     for member in others:
         member.start().ready()
-    until(lambda: len(hosts.starts()) > 1 or "no owner for" in beta.log, "beta decides")
+    failures = beta.log.count("could not be fenced")
+    until(
+        lambda: len(hosts.starts()) > 1 or beta.log.count("could not be fenced") > failures,
+        "beta starts the role, or tries to fence alpha",
+    )
     assert len(hosts.starts()) == 1
     assert "could start in role shop without fencing" in refusals(beta)
 
