@@ -215,15 +215,23 @@ START_TEST(a_service_that_cannot_be_killed_is_not_taken_for_gone)
 }
 END_TEST
 
-/* No job can be made while an event has its name. The job of an earlier test may still have it. */
+/* Waits until the job of an earlier test is gone, and gives its name to a job of the guests. Only
+ * an administrator can do that. */
 static HANDLE block_job(void)
 {
 	static const char name[] = "Global\\failoverd.service.failoverd$test";
 	const struct instant end = instant_plus(platform_now(), span_ms(PATIENCE_MS));
-	HANDLE event;
-	while ((event = CreateEventA(NULL, TRUE, FALSE, name)) == NULL)
+	PSECURITY_DESCRIPTOR of_guests = NULL;
+	bool is_denied;
+	for (HANDLE old; (old = job_open_shared(name, &is_denied)) != NULL; CloseHandle(old))
 		ck_assert(instant_before(platform_now(), end));
-	return event;
+	HANDLE job = job_shared(name);
+	ck_assert(ConvertStringSecurityDescriptorToSecurityDescriptorA("O:BG", SDDL_REVISION_1,
+	                                                               &of_guests, NULL));
+	(void)privilege_take(SE_RESTORE_NAME);
+	ck_assert(SetKernelObjectSecurity(job, OWNER_SECURITY_INFORMATION, of_guests));
+	LocalFree(of_guests);
+	return job;
 }
 
 START_TEST(a_service_that_could_not_be_put_into_its_job_is_put_there_later)
@@ -232,8 +240,8 @@ START_TEST(a_service_that_could_not_be_put_into_its_job_is_put_there_later)
 	struct service_manager *manager = open_manager(UNIT);
 	order(manager, ORDER_START);
 	until(manager, SERVICE_UP);
-	CloseHandle(block);
 	ck_assert(service_group_is_empty(UNIT));
+	CloseHandle(block);
 	const struct instant end = instant_plus(platform_now(), span_ms(PATIENCE_MS));
 	while (service_group_is_empty(UNIT)) {
 		ck_assert(instant_before(platform_now(), end));
@@ -246,21 +254,20 @@ START_TEST(a_service_that_could_not_be_put_into_its_job_is_put_there_later)
 }
 END_TEST
 
-START_TEST(the_job_of_another_user_is_not_used)
+/* Any user may create objects in Global. */
+START_TEST(a_name_in_global_keeps_no_service_out_of_its_job)
 {
-	static const char name[] = "Global\\failoverd.test";
-	SECURITY_ATTRIBUTES of_guests = {.nLength = sizeof of_guests};
-	ck_assert(ConvertStringSecurityDescriptorToSecurityDescriptorA(
-	    "O:BGD:(A;;GA;;;WD)", SDDL_REVISION_1, &of_guests.lpSecurityDescriptor, NULL));
-	HANDLE foreign = CreateJobObjectA(&of_guests, name);
-	ck_assert_ptr_nonnull(foreign);
-	ck_assert_ptr_null(job_shared(name));
-	CloseHandle(foreign);
-	HANDLE own = job_shared(name), again = job_shared(name);
-	ck_assert(own != NULL && again != NULL);
-	CloseHandle(own);
-	CloseHandle(again);
-	LocalFree(of_guests.lpSecurityDescriptor);
+	HANDLE event = CreateEventA(NULL, TRUE, FALSE, "Global\\failoverd.service.failoverd$test");
+	struct service_manager *manager = open_manager(UNIT);
+	ck_assert_ptr_nonnull(event);
+	until_empty(UNIT);
+	order(manager, ORDER_START);
+	ck_assert_str_eq(look(manager).warning, "");
+	ck_assert(!service_group_is_empty(UNIT));
+	order(manager, ORDER_STOP);
+	until_empty(UNIT);
+	service_manager_close(manager);
+	CloseHandle(event);
 }
 END_TEST
 
@@ -538,7 +545,7 @@ int main(int argc, char **argv)
 	    a_service_that_cannot_be_killed_is_not_taken_for_gone,
 	    a_service_that_could_not_be_put_into_its_job_is_put_there_later,
 	    a_service_that_stops_with_an_error_has_failed,
-	    the_job_of_another_user_is_not_used,
+	    a_name_in_global_keeps_no_service_out_of_its_job,
 	    a_service_that_is_not_there_is_absent,
 	    what_windows_starts_by_itself_is_found,
 	    a_service_can_be_left_to_its_role,

@@ -277,7 +277,8 @@ static bool keep(HANDLE job, const char *name, HANDLE keeper)
 {
 	char mark[CHILD_GROUP_BYTES + 16];
 	HANDLE theirs;
-	(void)snprintf(mark, sizeof mark, "%s.%lx", name, GetProcessId(keeper));
+	/* A guard of 0.10.0 has another job of this name, and a mark for it without "kept". */
+	(void)snprintf(mark, sizeof mark, "%s.kept.%lx", name, GetProcessId(keeper));
 	HANDLE event = CreateEventA(NULL, TRUE, FALSE, mark);
 	const bool has_it =
 	    event != NULL && GetLastError() == ERROR_ALREADY_EXISTS && account_has_made(event);

@@ -9,6 +9,8 @@
 #include <stdio.h>
 #include <string.h>
 #include <stdint.h>
+#include <winternl.h>
+#include <ntsecapi.h>
 
 #include "daemon/platform/platform.h"
 #include "daemon/platform/windows/system.h"
@@ -51,12 +53,52 @@ HANDLE job_make(const char *whose, const struct child_limits *limits, char name[
 	return NULL;
 }
 
+/*
+ * Any user can create an object in Global under a name that is known in advance, and so keep a job
+ * from having that name. Such jobs are therefore in the root of the object namespace, where only
+ * administrators can create anything, and which only the native calls reach. A private namespace
+ * would not do, since it cannot be opened once its creator has exited.
+ */
+
+NTSYSAPI NTSTATUS NTAPI NtCreateJobObject(HANDLE *job, ACCESS_MASK access, OBJECT_ATTRIBUTES *name);
+NTSYSAPI NTSTATUS NTAPI NtOpenJobObject(HANDLE *job, ACCESS_MASK access, OBJECT_ATTRIBUTES *name);
+
+/* Works like CreateJobObjectW, or like OpenJobObjectW unless `creates` is set. */
+static HANDLE open_in_root(wchar_t *name, DWORD access, bool creates)
+{
+	static const NTSTATUS NAME_EXISTS = 0x40000000;
+	wchar_t *path = wcschr(name, L'\\');
+	const USHORT bytes = (USHORT)(wcslen(path) * sizeof *path);
+	UNICODE_STRING counted = {.Length = bytes, .MaximumLength = bytes, .Buffer = path};
+	OBJECT_ATTRIBUTES attributes = {.Length = sizeof attributes,
+	                                .ObjectName = &counted,
+	                                .Attributes = creates ? OBJ_OPENIF : 0};
+	HANDLE job = NULL;
+	const NTSTATUS status = creates ? NtCreateJobObject(&job, access, &attributes)
+	                                : NtOpenJobObject(&job, access, &attributes);
+	SetLastError(status == NAME_EXISTS ? ERROR_ALREADY_EXISTS : LsaNtStatusToWinError(status));
+	return status >= 0 ? job : NULL;
+}
+
+/* Returns whether open_in_root has failed with `expected` because this daemon is no administrator,
+ * and has to use Global. Preserves GetLastError. */
+static bool needs_global(DWORD expected)
+{
+	const DWORD reason = GetLastError();
+	const bool is_so = reason == expected && !account_is_administrator();
+	SetLastError(reason);
+	return is_so;
+}
+
 HANDLE job_shared(const char *name)
 {
 	const struct child_limits none = {0};
 	wchar_t wide[CHILD_GROUP_BYTES];
-	HANDLE job =
-	    text_to_wide(name, wide, CHILD_GROUP_BYTES) ? CreateJobObjectW(NULL, wide) : NULL;
+	if (!text_to_wide(name, wide, CHILD_GROUP_BYTES))
+		return NULL;
+	HANDLE job = open_in_root(wide, JOB_OBJECT_ALL_ACCESS, true);
+	if (job == NULL && needs_global(ERROR_ACCESS_DENIED))
+		job = CreateJobObjectW(NULL, wide);
 	if (job == NULL)
 		return NULL;
 	/* Accept an existing job only from a trusted owner, since a job's owner can limit and kill
@@ -67,6 +109,21 @@ HANDLE job_shared(const char *name)
 	return NULL;
 }
 
+enum { RIGHTS_TO_KILL = JOB_OBJECT_QUERY | JOB_OBJECT_TERMINATE };
+
+HANDLE job_open_shared(const char *name, bool *is_denied)
+{
+	wchar_t wide[CHILD_GROUP_BYTES];
+	*is_denied = false;
+	if (!text_to_wide(name, wide, CHILD_GROUP_BYTES))
+		return NULL;
+	HANDLE job = open_in_root(wide, RIGHTS_TO_KILL, false);
+	if (job == NULL && needs_global(ERROR_FILE_NOT_FOUND))
+		return job_open(name, is_denied);
+	*is_denied = job == NULL && GetLastError() != ERROR_FILE_NOT_FOUND;
+	return job;
+}
+
 /* The name is checked, because it may come from a run record that another user wrote. */
 HANDLE job_open(const char *name, bool *is_denied)
 {
@@ -75,7 +132,7 @@ HANDLE job_open(const char *name, bool *is_denied)
 	if (strncmp(name, PREFIX, sizeof PREFIX - 1) != 0 ||
 	    !text_to_wide(name, wide, CHILD_GROUP_BYTES))
 		return NULL;
-	HANDLE job = OpenJobObjectW(JOB_OBJECT_QUERY | JOB_OBJECT_TERMINATE, FALSE, wide);
+	HANDLE job = OpenJobObjectW(RIGHTS_TO_KILL, FALSE, wide);
 	*is_denied = job == NULL && GetLastError() != ERROR_FILE_NOT_FOUND;
 	return job;
 }

@@ -20,11 +20,15 @@
 
 /* Creates an empty job with a unique name. Returns NULL on failure; see GetLastError. */
 HANDLE job_make(const char *whose, const struct child_limits *limits, char name[CHILD_GROUP_BYTES]);
-/* Opens the job with this name, or creates it. Returns NULL on failure; see GetLastError. */
+/* Opens the job with this name, or creates it. The name begins with "Global\", but no other user
+ * can take it first if this process is an administrator. Returns NULL on failure; see
+ * GetLastError. */
 HANDLE job_shared(const char *name);
 /* Opens an existing job. Returns NULL if the job is gone, or if it cannot be opened; in the latter
  * case *is_denied is set, and GetLastError says why. */
 HANDLE job_open(const char *name, bool *is_denied);
+/* Works like job_open, for a job of job_shared. */
+HANDLE job_open_shared(const char *name, bool *is_denied);
 /* Returns whether the job has no processes. If the query fails, returns false and GetLastError says
  * why; otherwise GetLastError is NO_ERROR. */
 bool job_is_empty(HANDLE job);

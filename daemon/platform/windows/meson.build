@@ -74,7 +74,7 @@ msi_sources = files('msi_actions.c')
 
 platform_headers = ['platform/windows/precompiled.h']
 platform_dependencies = [dependency('threads')]
-foreach library : ['advapi32', 'iphlpapi', 'ws2_32']
+foreach library : ['advapi32', 'iphlpapi', 'ntdll', 'ws2_32']
   platform_dependencies += cc.find_library(library)
 endforeach
 

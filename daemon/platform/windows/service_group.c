@@ -283,7 +283,7 @@ static bool has_empty_job(const char *unit, bool is_order, DWORD *failed)
 	char name[CHILD_GROUP_BYTES];
 	bool is_denied;
 	job_name_of(unit, name);
-	HANDLE job = job_open(name, &is_denied);
+	HANDLE job = job_open_shared(name, &is_denied);
 	*failed = job == NULL && is_denied ? GetLastError() : NO_ERROR;
 	if (job == NULL)
 		return !is_denied;

@@ -135,6 +135,13 @@ static bool account_is_in(const char *group)
 	return is_member != FALSE;
 }
 
+static const char ADMINISTRATORS[] = "BA";
+
+bool account_is_administrator(void)
+{
+	return account_is_in(ADMINISTRATORS);
+}
+
 static bool is_daemon(PSID sid)
 {
 	PSID daemon = NULL;
@@ -351,8 +358,6 @@ enum code platform_lesser_writer(const char *directory, struct user *user, struc
 
 enum { LIST_BYTES = 640, OTHERS_READ = 0004 };
 
-static const char ADMINISTRATORS[] = "BA";
-
 bool is_on_share(const wchar_t *path)
 {
 	wchar_t full[TEXT_PATH_UNITS];
@@ -368,7 +373,7 @@ bool is_on_share(const wchar_t *path)
  * means neither, so the process's user needs an entry of its own. */
 static const char *owner_for_new_files(void)
 {
-	if (account_is_in(ADMINISTRATORS))
+	if (account_is_administrator())
 		return ADMINISTRATORS;
 	return account_is_in(ACCOUNT_DAEMON) ? ACCOUNT_DAEMON : NULL;
 }

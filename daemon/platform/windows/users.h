@@ -26,6 +26,8 @@ enum code account_look_up(const char *name, struct user *user, struct error *err
 enum code account_know_self(struct error *error);
 /* Returns whether the SID is the user of this process. */
 bool account_is_self(void *sid);
+/* Returns whether this process has the rights of the Administrators, as LocalSystem does. */
+bool account_is_administrator(void);
 
 /* The SID of "NT SERVICE\failoverd" in text. Windows derives it from the name, so it is the same on
  * every host; the service has it whatever user it runs as. */

@@ -125,11 +125,12 @@ bool sweep_is_named(const char *text)
 	if (sweep.run.failed == NULL)
 		return false;
 	const DWORD error = sweep.run.failed->errors[sweep.error];
-	const int translated =
-	    system_uv_error(error == STATUS_OF_SHORTAGE ? ERROR_NO_SYSTEM_RESOURCES : error);
+	const DWORD meant = error == STATUS_OF_SHORTAGE ? ERROR_NO_SYSTEM_RESOURCES : error;
+	const int translated = system_uv_error(meant);
 	char number[32];
 	(void)snprintf(number, sizeof number, "(error %lu)", error);
-	return strstr(text, text_reason(error).text) != NULL || strstr(text, number) != NULL ||
+	return strstr(text, text_reason(error).text) != NULL ||
+	       strstr(text, text_reason(meant).text) != NULL || strstr(text, number) != NULL ||
 	       (translated != UV_UNKNOWN && strstr(text, uv_strerror(translated)) != NULL);
 }
 
