@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The contract of sockets.h, where somebody connects and leaves all the time.
+ * The contract of sockets.h, where others connect and leave all the time, or take names first.
  */
 #include "daemon/platform/sockets.h"
 
@@ -15,7 +15,15 @@
 
 enum { ROUNDS = 300 };
 
-static char name[64], pipe_path[80];
+static char name[64], pipe_path[128], common_path[128];
+
+static void choose_names(void)
+{
+	(void)snprintf(name, sizeof name, "test-%lu", GetCurrentProcessId());
+	(void)snprintf(common_path, sizeof common_path, "\\\\.\\pipe\\%s", name);
+	(void)snprintf(pipe_path, sizeof pipe_path,
+	               "\\\\.\\pipe\\ProtectedPrefix\\Administrators\\%s", name);
+}
 
 static void knock(void *context)
 {
@@ -61,8 +69,6 @@ START_TEST(a_pipe_keeps_its_rights_while_clients_come_and_go)
 	uv_loop_t loop;
 	struct access *access;
 	struct error error;
-	(void)snprintf(name, sizeof name, "test-%lu", GetCurrentProcessId());
-	(void)snprintf(pipe_path, sizeof pipe_path, "\\\\.\\pipe\\%s", name);
 	ck_assert_int_eq(uv_loop_init(&loop), 0);
 	ck_assert_int_eq(uv_thread_create(&knocker, knock, &is_over), 0);
 	unsigned open = 0;
@@ -85,10 +91,77 @@ START_TEST(a_pipe_keeps_its_rights_while_clients_come_and_go)
 }
 END_TEST
 
+static HANDLE take_common_name(void)
+{
+	HANDLE pipe =
+	    CreateNamedPipeA(common_path, PIPE_ACCESS_DUPLEX, PIPE_TYPE_BYTE, 1, 0, 0, 0, NULL);
+	ck_assert(pipe != INVALID_HANDLE_VALUE);
+	return pipe;
+}
+
+static bool has_client(HANDLE pipe)
+{
+	return PeekNamedPipe(pipe, NULL, 0, NULL, NULL, NULL);
+}
+
+static void expect_success(uv_connect_t *request, int status)
+{
+	ck_assert_int_eq(status, 0);
+	uv_stop(request->handle->loop);
+}
+
+static void connect_client(uv_loop_t *loop, uv_pipe_t *client)
+{
+	uv_connect_t request;
+	(void)uv_pipe_init(loop, client, 0);
+	platform_access_connect(&request, client, name, expect_success);
+	(void)uv_run(loop, UV_RUN_DEFAULT);
+}
+
+START_TEST(a_name_that_any_user_can_take_stops_neither_daemon_nor_client)
+{
+	HANDLE common = take_common_name();
+	uv_loop_t loop;
+	uv_pipe_t pipe, client;
+	struct access *access;
+	struct error error;
+	ck_assert_int_eq(uv_loop_init(&loop), 0);
+	(void)uv_pipe_init(&loop, &pipe, 0);
+	ck_assert_int_eq(platform_access_open(&access, "", &error), CODE_OK);
+	ck_assert_msg(platform_access_listen(access, &pipe, name, ignore, &error) == CODE_OK, "%s",
+	              error.text);
+	connect_client(&loop, &client);
+	ck_assert(!has_client(common));
+	uv_close((uv_handle_t *)&client, NULL);
+	uv_close((uv_handle_t *)&pipe, NULL);
+	(void)uv_run(&loop, UV_RUN_DEFAULT);
+	platform_access_close(access);
+	CloseHandle(common);
+}
+END_TEST
+
+/* The installer's `reload` has to reach a daemon of 0.10.0. */
+START_TEST(a_client_finds_a_daemon_at_a_common_pipe)
+{
+	HANDLE common = take_common_name();
+	uv_loop_t loop;
+	uv_pipe_t client;
+	ck_assert_int_eq(uv_loop_init(&loop), 0);
+	connect_client(&loop, &client);
+	ck_assert(has_client(common));
+	uv_close((uv_handle_t *)&client, NULL);
+	(void)uv_run(&loop, UV_RUN_DEFAULT);
+	CloseHandle(common);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_pipe_keeps_its_rights_while_clients_come_and_go,
+	    a_name_that_any_user_can_take_stops_neither_daemon_nor_client,
+	    a_client_finds_a_daemon_at_a_common_pipe,
 	};
-	return suite_run(&(struct suite){.name = "access on Windows"}, tests);
+	return suite_run(&(struct suite){.name = "access on Windows", .setup = choose_names},
+	                 tests);
 }

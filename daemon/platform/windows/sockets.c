@@ -297,11 +297,16 @@ void platform_access_close(struct access *access)
 	free(access);
 }
 
-/* Converts a path to a pipe name. Pipes have their own namespace, without directories. */
-static bool pipe_name(const char *path, char name[PIPE_NAME_CHARACTERS],
+/* Any user can take a free name among the common pipes, but only administrators can create a pipe
+ * with the protected prefix. A daemon that is no administrator uses a common pipe, as 0.10.0
+ * does. */
+static const char COMMON_PIPES[] = "\\\\.\\pipe\\";
+static const char PROTECTED_PIPES[] = "\\\\.\\pipe\\ProtectedPrefix\\Administrators\\";
+
+/* Converts a path to the name of a pipe in `place`, which has no subdirectories. */
+static bool pipe_name(const char *place, const char *path, char name[PIPE_NAME_CHARACTERS],
                       wchar_t wide[PIPE_NAME_CHARACTERS])
 {
-	static const char place[] = "\\\\.\\pipe\\";
 	if (strlen(place) + strlen(path) >= PIPE_NAME_CHARACTERS)
 		return false;
 	(void)snprintf(name, PIPE_NAME_CHARACTERS, "%s%s", place, path);
@@ -360,7 +365,8 @@ enum code platform_access_listen(struct access *access, uv_pipe_t *pipe, const c
 {
 	char name[PIPE_NAME_CHARACTERS];
 	wchar_t wide[PIPE_NAME_CHARACTERS];
-	if (!pipe_name(path, name, wide))
+	if (!pipe_name(account_is_administrator() ? PROTECTED_PIPES : COMMON_PIPES, path, name,
+	               wide))
 		return error_set(
 		    error, CODE_TOO_LARGE,
 		    "%s: the path is too long for a named pipe: choose a shorter --run-dir", path);
@@ -439,9 +445,13 @@ void platform_access_user(const uv_pipe_t *connection, char *user, size_t size)
 /* The client's side. */
 
 /* Connects to a pipe. The pipe's server may identify the client, but may not impersonate it. */
-static int open_pipe(const wchar_t *name, int *fd)
+static int open_pipe(const char *place, const char *path, int *fd)
 {
+	char text[PIPE_NAME_CHARACTERS];
+	wchar_t name[PIPE_NAME_CHARACTERS];
 	HANDLE opened;
+	if (!pipe_name(place, path, text, name))
+		return UV_ENAMETOOLONG;
 	do
 		opened = CreateFileW(
 		    name, CLIENT_RIGHTS, 0, NULL, OPEN_EXISTING,
@@ -482,8 +492,6 @@ static void finish(uv_timer_t *timer)
 void platform_access_connect(uv_connect_t *connect, uv_pipe_t *pipe, const char *path,
                              uv_connect_cb connected)
 {
-	char name[PIPE_NAME_CHARACTERS];
-	wchar_t wide[PIPE_NAME_CHARACTERS];
 	struct connecting *made = calloc(1, sizeof *made);
 	int fd = -1;
 	connect->handle = (uv_stream_t *)pipe;
@@ -493,7 +501,9 @@ void platform_access_connect(uv_connect_t *connect, uv_pipe_t *pipe, const char 
 	}
 	made->connect = connect;
 	made->connected = connected;
-	made->failed = pipe_name(path, name, wide) ? open_pipe(wide, &fd) : UV_ENAMETOOLONG;
+	made->failed = open_pipe(PROTECTED_PIPES, path, &fd);
+	if (made->failed == UV_ENOENT || made->failed == UV_ENAMETOOLONG)
+		made->failed = open_pipe(COMMON_PIPES, path, &fd);
 	if (made->failed == 0)
 		made->failed = uv_pipe_open(pipe, fd);
 	(void)uv_timer_init(pipe->loop, &made->at_once); /* cannot fail */

@@ -3,7 +3,7 @@
 
 $Failoverd = Join-Path $Programs failoverd.exe
 $Data = "$env:ProgramData\failoverd"
-$Pipe = "$Data\run\control.sock" -replace '[\\/:]', '-'
+$Pipe = 'ProtectedPrefix\Administrators\' + ("$Data\run\control.sock" -replace '[\\/:]', '-')
 $Services = 'HKLM:\SYSTEM\CurrentControlSet\Services'
 $PatienceSeconds = 60
 $Undo = [Collections.Stack]::new()
