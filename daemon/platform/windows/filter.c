@@ -13,18 +13,16 @@
  */
 #include "daemon/platform/windows/fallback.h"
 
-#include <assert.h>
-#include <fwpmtypes.h>
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "daemon/platform/platform.h"
 #include "daemon/platform/windows/system.h"
+#include "daemon/platform/windows/wfp.h"
 
 enum {
 	POLL_MS = 1000,
-	LOCK_WAIT_MS = 2000,
 	SESSION_DYNAMIC = 1, /* FWPM_SESSION_FLAG_DYNAMIC */
 	LAYER_COUNT = 4,
 	NS_PER_MS = 1000000,
@@ -44,30 +42,6 @@ static const GUID LAYERS[LAYER_COUNT] = {
 };
 static const GUID LOCAL_ADDRESS = {
     0xd9ee00de, 0xc1ef, 0x4617, {0xbf, 0xe3, 0xff, 0xd8, 0xf5, 0xa0, 0x89, 0x57}};
-static_assert(sizeof(FWPM_FILTER0) == 200, "as in Microsoft's headers");
-
-struct wfp {
-	DWORD(WINAPI *open)(const wchar_t *, UINT32, void *, const FWPM_SESSION0 *, HANDLE *);
-	DWORD(WINAPI *close)(HANDLE);
-	DWORD(WINAPI *begin)(HANDLE, UINT32);
-	DWORD(WINAPI *commit)(HANDLE);
-	DWORD(WINAPI *add_sublayer)(HANDLE, const FWPM_SUBLAYER0 *, void *);
-	DWORD(WINAPI *get_sublayer)(HANDLE, const GUID *, void **);
-	DWORD(WINAPI *remove_sublayer)(HANDLE, const GUID *);
-	DWORD(WINAPI *add)(HANDLE, const FWPM_FILTER0 *, void *, UINT64 *);
-	DWORD(WINAPI *get)(HANDLE, const GUID *, void **);
-	DWORD(WINAPI *remove)(HANDLE, const GUID *);
-	void(WINAPI *release)(void **);
-};
-
-/* The function names, in the order of the fields of struct wfp. */
-static const char *const FUNCTIONS[] = {
-    "FwpmEngineOpen0",          "FwpmEngineClose0", "FwpmTransactionBegin0",
-    "FwpmTransactionCommit0",   "FwpmSubLayerAdd0", "FwpmSubLayerGetByKey0",
-    "FwpmSubLayerDeleteByKey0", "FwpmFilterAdd0",   "FwpmFilterGetByKey0",
-    "FwpmFilterDeleteByKey0",   "FwpmFreeMemory0",
-};
-static_assert(sizeof FUNCTIONS == sizeof(struct wfp), "a name for each");
 
 struct filter {
 	struct wfp wfp;
@@ -81,21 +55,6 @@ struct filter {
 	DWORD guard;
 	struct filter_list list;
 };
-
-static DWORD open_session(struct wfp *wfp, UINT32 flags, HANDLE *session)
-{
-	const FWPM_SESSION0 wanted = {.flags = flags, .txnWaitTimeoutInMSec = LOCK_WAIT_MS};
-	for (size_t i = 0; wfp->release == NULL; i++) {
-		const system_any found = system_function("fwpuclnt.dll", FUNCTIONS[i]);
-		if (found == NULL)
-			return ERROR_NOT_SUPPORTED;
-		memcpy((char *)wfp + i * sizeof found, &found, sizeof found);
-	}
-	const DWORD failed = wfp->open(NULL, RPC_C_AUTHN_WINNT, NULL, &wanted, session);
-	if (failed != NO_ERROR)
-		*session = NULL;
-	return failed;
-}
 
 static GUID sublayer_of(const char *run_dir)
 {
@@ -190,7 +149,7 @@ static DWORD find_sublayer(struct filter *filter)
 	                           : find(filter, filter->wfp.get_sublayer, filter->sublayer);
 	if (failed == NO_ERROR || HRESULT_FACILITY(failed) == HRESULT_FACILITY(FWP_E_IN_USE))
 		return failed;
-	failed = open_session(&filter->wfp, SESSION_DYNAMIC, &filter->session);
+	failed = wfp_open_session(&filter->wfp, SESSION_DYNAMIC, &filter->session);
 	if (failed != NO_ERROR) {
 		filter->session = old;
 		return failed;
@@ -202,24 +161,21 @@ static DWORD find_sublayer(struct filter *filter)
 
 /* Blocks. */
 
-static DWORD add_sublayer(const struct filter *filter, HANDLE session)
+static DWORD add_sublayer(const void *context, HANDLE session)
 {
-	wchar_t name[] = L"failoverd";
-	FWPM_SUBLAYER0 made;
-	memset(&made, 0, sizeof made); /* mingw-w64 declares half of `flags` as padding */
-	made.subLayerKey = filter->sublayer;
-	made.displayData.name = name;
-	made.weight = UINT16_MAX;
-	return filter->wfp.add_sublayer(session, &made, NULL);
+	const struct filter *filter = context;
+	return wfp_add_sublayer(&filter->wfp, session, filter->sublayer, 0);
 }
 
-static DWORD remove_sublayer(const struct filter *filter, HANDLE session)
+static DWORD remove_sublayer(const void *context, HANDLE session)
 {
+	const struct filter *filter = context;
 	return filter->wfp.remove_sublayer(session, &filter->sublayer);
 }
 
-static DWORD replace_blocks(const struct filter *filter, HANDLE session)
+static DWORD replace_blocks(const void *context, HANDLE session)
 {
+	const struct filter *filter = context;
 	DWORD failed = NO_ERROR;
 	for (unsigned i = 0; failed == NO_ERROR; i++) {
 		const GUID key = key_of(filter, 0, i);
@@ -234,22 +190,6 @@ static DWORD replace_blocks(const struct filter *filter, HANDLE session)
 		failed = add(filter, session, key_of(filter, 0, i),
 		             (address->family == ADDRESS_IPV4 ? 0 : 2) + i % 2, address);
 	}
-	return failed;
-}
-
-/* Changes static objects in one transaction; after a failure, closing the session aborts it. */
-static DWORD transact(struct filter *filter, DWORD (*change)(const struct filter *, HANDLE))
-{
-	HANDLE session;
-	DWORD failed = open_session(&filter->wfp, 0, &session);
-	if (failed != NO_ERROR)
-		return failed;
-	failed = filter->wfp.begin(session, 0);
-	if (failed == NO_ERROR)
-		failed = change(filter, session);
-	if (failed == NO_ERROR)
-		failed = filter->wfp.commit(session);
-	(void)filter->wfp.close(session);
 	return failed;
 }
 
@@ -284,7 +224,7 @@ static DWORD keep_blocks(struct filter *filter)
 	if (failed == (DWORD)FWP_E_FILTER_NOT_FOUND)
 		return STARTING;
 	if (failed == NO_ERROR)
-		failed = transact(filter, replace_blocks);
+		failed = wfp_transact(&filter->wfp, replace_blocks, filter);
 	filter->is_written = failed == NO_ERROR;
 	return failed;
 }
@@ -299,7 +239,7 @@ static DWORD recheck(struct filter *filter)
 	if (failed == (DWORD)FWP_E_SUBLAYER_NOT_FOUND) {
 		if (filter->list.count == 0)
 			return NO_ERROR;
-		failed = transact(filter, add_sublayer);
+		failed = wfp_transact(&filter->wfp, add_sublayer, filter);
 	}
 	if (failed == NO_ERROR)
 		failed = keep_permits(filter);
@@ -379,7 +319,7 @@ enum code fallback_remove(struct filter *permit, const char *run_dir, struct err
 {
 	struct filter none = {.sublayer = sublayer_of(run_dir)};
 	if (permit != NULL && permit->thread != NULL && SetEvent(permit->stop))
-		(void)WaitForSingleObject(permit->thread, LOCK_WAIT_MS);
+		(void)WaitForSingleObject(permit->thread, WFP_LOCK_WAIT_MS);
 	DWORD failed = find_sublayer(&none);
 	/* If the filtering service is not running, its static filters are gone too. */
 	const bool is_absent = failed == (DWORD)FWP_E_SUBLAYER_NOT_FOUND ||
@@ -389,13 +329,13 @@ enum code fallback_remove(struct filter *permit, const char *run_dir, struct err
 		return error_set(
 		    error, CODE_NOT_FOUND,
 		    "no address filter is installed in the Windows Filtering Platform");
-	failed = transact(&none, replace_blocks);
+	failed = wfp_transact(&none.wfp, replace_blocks, &none);
 	if (failed != NO_ERROR)
 		return system_failure(
 		    error, failed,
 		    "cannot remove the address filter from the Windows Filtering Platform");
 	/* Removing the sublayer fails while a permit is left, but the sublayer alone blocks
 	 * nothing. */
-	(void)transact(&none, remove_sublayer);
+	(void)wfp_transact(&none.wfp, remove_sublayer, &none);
 	return CODE_OK;
 }

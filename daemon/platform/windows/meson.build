@@ -67,6 +67,7 @@ platform_sources = files(
   'trust.c',
   'users.c',
   'watchdog.c',
+  'wfp.c',
   'x509.c',
 )
 has_x509 = true
