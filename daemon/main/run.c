@@ -17,6 +17,7 @@
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/host_log.h"
 #include "daemon/platform/installation.h"
+#include "daemon/platform/port_reservation.h"
 #include "daemon/platform/process.h"
 #include "daemon/platform/starter.h"
 #include "daemon/privsep/privsep.h"
@@ -102,8 +103,10 @@ static enum exit_code run_member(struct host *host, struct daemon_settings *sett
 
 	settings->config = &host->config;
 	settings->secret = host->secret;
-	if (settings->is_managed)
+	if (settings->is_managed) {
 		platform_request_shutdown_limit(stop_time_of_daemon(&host->config));
+		platform_request_port(host->config.members[host->config.setup.self].port);
+	}
 	inherited_mark_probes(settings->state_dir, &host->config);
 	inherited_record_heirs(settings->state_dir, &host->heirs);
 	code = daemon_open(&daemon, settings, &error);

@@ -13,3 +13,7 @@
  * CODE_UNSUPPORTED if there is no such manager, and CODE_SYSTEM if the port is taken or may not be
  * bound. */
 enum code platform_reserve_port(uint16_t port, struct error *error);
+
+/* Reserves the port in the background, where the daemon's service does that itself. The reservation
+ * replaces an earlier one, and lasts until the service is uninstalled. Does not block. */
+void platform_request_port(uint16_t port);

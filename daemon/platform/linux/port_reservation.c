@@ -54,3 +54,9 @@ enum code platform_reserve_port(uint16_t port, struct error *error)
 	return error_set(error, CODE_SYSTEM, "cannot reserve UDP port %u: %s", port,
 	                 strerror(ipv4 != 0 ? ipv4 : ipv6));
 }
+
+/* Does nothing: failoverd-port.service has reserved the port. */
+void platform_request_port(uint16_t port)
+{
+	(void)port;
+}

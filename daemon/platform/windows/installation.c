@@ -22,6 +22,7 @@
 #include "daemon/platform/windows/directory_check.h"
 #include "daemon/platform/windows/host_log.h"
 #include "daemon/platform/windows/logon.h"
+#include "daemon/platform/windows/port_reservation.h"
 #include "daemon/platform/windows/spawn.h"
 #include "daemon/platform/windows/system.h"
 
@@ -428,8 +429,10 @@ enum code platform_uninstall(struct error *error)
 		                 "the service is running: run failoverd service stop first");
 	else if (code == CODE_OK && !DeleteService(service.service))
 		code = failed(GetLastError(), what, error);
-	if (code == CODE_OK)
+	if (code == CODE_OK) {
 		event_log_remove_source();
+		port_reservation_remove();
+	}
 	close_service(&service);
 	return code;
 }

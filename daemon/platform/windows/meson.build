@@ -47,6 +47,7 @@ platform_sources = files(
   'lsa.c',
   'pem.c',
   'ping.c',
+  'port_reservation.c',
   'private_key.c',
   'process.c',
   'registry_walk.c',

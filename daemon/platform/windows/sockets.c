@@ -17,7 +17,6 @@
 #include <stdio.h>
 
 #include "config/text.h"
-#include "daemon/platform/port_reservation.h"
 #include "daemon/platform/sockets.h"
 #include "daemon/platform/windows/guard_channel.h"
 #include "daemon/platform/windows/kept_ports.h"
@@ -173,13 +172,6 @@ int platform_udp_receive(const uv_udp_t *udp, void *bytes, size_t size,
 		return -1;
 	return recvfrom((SOCKET)handle, bytes, (int)size, 0, (struct sockaddr *)from,
 	                &(int){sizeof *from});
-}
-
-enum code platform_reserve_port(uint16_t port, struct error *error)
-{
-	(void)port;
-	return error_set(error, CODE_UNSUPPORTED,
-	                 "a port cannot be kept reserved on Windows: that needs systemd");
 }
 
 static enum code refuse(struct error *error)

@@ -2,15 +2,17 @@
 /*
  * A stand-in for the Windows Filtering Platform. It drops no packet and knows no transaction. Each
  * object is a file in C:\wfp, from which tests compute the verdict; wine deletes those of a dynamic
- * session with their process. Without that directory the service does not run.
+ * session with their process. Without that directory the service does not run. Persistent
+ * objects are in C:\lab, which outlasts a boot.
  */
 #include <winsock2.h>
 #include <fwpmtypes.h>
+#include <sddl.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { FILES_MAX = 64, DYNAMIC = 1 };
+enum { FILES_MAX = 64, DYNAMIC = 1, PERSISTENT = 1 };
 
 struct session {
 	bool is_dynamic;
@@ -33,6 +35,7 @@ static struct text hex(const char *head, const void *sixteen)
 }
 
 static const char FILTER[] = "C:\\wfp\\filter-", SUBLAYER[] = "C:\\wfp\\sublayer-";
+static const char KEPT_FILTER[] = "C:\\lab\\filter-", KEPT_SUBLAYER[] = "C:\\lab\\sublayer-";
 
 static bool exists(const char *path)
 {
@@ -92,7 +95,8 @@ DWORD WINAPI our_FwpmSubLayerAdd0(struct session *session, const FWPM_SUBLAYER0 
 	(void)rights;
 	if (sublayer->displayData.name == NULL)
 		return FWP_E_NULL_DISPLAY_NAME;
-	return create(session, hex(SUBLAYER, &sublayer->subLayerKey).text, "");
+	const char *head = (sublayer->flags & PERSISTENT) != 0 ? KEPT_SUBLAYER : SUBLAYER;
+	return create(session, hex(head, &sublayer->subLayerKey).text, "");
 }
 
 DWORD WINAPI our_FwpmSubLayerGetByKey0(struct session *session, const GUID *key, void **found)
@@ -106,7 +110,34 @@ DWORD WINAPI our_FwpmSubLayerGetByKey0(struct session *session, const GUID *key,
 DWORD WINAPI our_FwpmSubLayerDeleteByKey0(struct session *session, const GUID *key)
 {
 	(void)session;
-	return DeleteFileA(hex(SUBLAYER, key).text) ? NO_ERROR : FWP_E_SUBLAYER_NOT_FOUND;
+	return DeleteFileA(hex(SUBLAYER, key).text) || DeleteFileA(hex(KEPT_SUBLAYER, key).text)
+	           ? NO_ERROR
+	           : FWP_E_SUBLAYER_NOT_FOUND;
+}
+
+/* Writes "LAYER WEIGHT ACTION", and "FIELD=VALUE" for each condition. */
+static DWORD add_persistent(struct session *session, const FWPM_FILTER0 *filter)
+{
+	char line[512];
+	if (!exists(hex(KEPT_SUBLAYER, &filter->subLayerKey).text))
+		return FWP_E_LIFETIME_MISMATCH;
+	int length =
+	    snprintf(line, sizeof line, "%08lx %u %s", filter->layerKey.Data1, filter->weight.uint8,
+	             filter->action.type == FWP_ACTION_BLOCK ? "block" : "permit");
+	for (UINT32 i = 0; i < filter->numFilterConditions; i++) {
+		const FWP_CONDITION_VALUE0 *value = &filter->filterCondition[i].conditionValue;
+		char number[8], *text = number;
+		if (value->type == FWP_SECURITY_DESCRIPTOR_TYPE)
+			ConvertSecurityDescriptorToStringSecurityDescriptorA(
+			    value->sd->data, SDDL_REVISION_1, DACL_SECURITY_INFORMATION, &text,
+			    NULL);
+		else
+			snprintf(number, sizeof number, "%u",
+			         value->type == FWP_UINT8 ? value->uint8 : value->uint16);
+		length += snprintf(line + length, sizeof line - length, " %08lx=%s",
+		                   filter->filterCondition[i].fieldKey.Data1, text);
+	}
+	return create(session, hex(KEPT_FILTER, &filter->filterKey).text, line);
 }
 
 /* Writes "LAYER WEIGHT ACTION ADDRESS". */
@@ -120,6 +151,8 @@ DWORD WINAPI our_FwpmFilterAdd0(struct session *session, const FWPM_FILTER0 *fil
 		return FWP_E_NULL_DISPLAY_NAME;
 	if (filter->weight.type != FWP_UINT8 || filter->weight.uint8 > 15)
 		return FWP_E_INVALID_WEIGHT;
+	if ((filter->flags & PERSISTENT) != 0)
+		return add_persistent(session, filter);
 	if (!exists(hex(SUBLAYER, &filter->subLayerKey).text))
 		return FWP_E_SUBLAYER_NOT_FOUND;
 	if (filter->numFilterConditions > 0) {
@@ -143,7 +176,9 @@ DWORD WINAPI our_FwpmFilterGetByKey0(struct session *session, const GUID *key, v
 DWORD WINAPI our_FwpmFilterDeleteByKey0(struct session *session, const GUID *key)
 {
 	(void)session;
-	return DeleteFileA(hex(FILTER, key).text) ? NO_ERROR : FWP_E_FILTER_NOT_FOUND;
+	return DeleteFileA(hex(FILTER, key).text) || DeleteFileA(hex(KEPT_FILTER, key).text)
+	           ? NO_ERROR
+	           : FWP_E_FILTER_NOT_FOUND;
 }
 
 void WINAPI our_FwpmFreeMemory0(void **memory)
