@@ -9,6 +9,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "daemon/platform/process_list.h"
+
 static const uint8_t MARK[] = {0xac, 0xce, 0x97, 0xed};
 static const char PURPOSE[] = "failoverd push proof";
 
@@ -17,8 +19,7 @@ bool token_take(const char *operand, struct join_token *token)
 	char line[2 * JOIN_TOKEN_TEXT_BYTES] = "";
 	if (strcmp(operand, "-") != 0) {
 		const bool is_read = join_token_read(operand, token);
-		/* The operand points into the arguments of this process. */
-		memset((char *)(uintptr_t)operand, '*', strlen(operand));
+		process_list_hide(operand);
 		return is_read;
 	}
 	const bool has_line = fgets(line, sizeof line, stdin) != NULL;

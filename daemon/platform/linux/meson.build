@@ -40,6 +40,7 @@ platform_sources = files(
   'ping.c',
   'port_reservation.c',
   'process.c',
+  'process_list.c',
   'procfs.c',
   'readiness.c',
   'reboot.c',

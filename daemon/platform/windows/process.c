@@ -10,8 +10,10 @@
 #include <stdlib.h>
 #include <string.h>
 #include <uv.h>
+#include <wchar.h>
 
 #include "daemon/platform/process.h"
+#include "daemon/platform/process_list.h"
 #include "daemon/platform/windows/file_names.h"
 #include "daemon/platform/windows/host_log.h"
 #include "daemon/platform/windows/service_main.h"
@@ -106,6 +108,17 @@ char **platform_words(int *count, char **given)
 		return given;
 	*count = found;
 	return words;
+}
+
+/* Windows reads a command line from the memory of its process, where GetCommandLineW points. */
+void process_list_hide(const char *argument)
+{
+	wchar_t wide[TEXT_PATH_UNITS];
+	const size_t length = strlen(argument);
+	if (length > 0 && text_to_wide(argument, wide, TEXT_PATH_UNITS))
+		for (wchar_t *at = GetCommandLineW(); (at = wcsstr(at, wide)) != NULL;)
+			at = wmemset(at, L'*', wcslen(wide)) + wcslen(wide);
+	memset((char *)(uintptr_t)argument, '*', length);
 }
 
 /* Windows Error Reporting writes a dump of a crashed process to a file, unless the process handles
@@ -267,6 +280,8 @@ enum code platform_become(const char *program, char *const argv[], struct error 
 		(void)system_failure(error, reason, "%s", shown);
 		return reason == ERROR_FILE_NOT_FOUND ? CODE_NOT_FOUND : error->code;
 	}
+	/* Only the child knows which argument is a token; see process_list_hide. */
+	wmemset(launch.line, L' ', wcslen(launch.line));
 	if (has_console)
 		(void)SetConsoleCtrlHandler(leave_to_child, TRUE);
 	if (WaitForSingleObject(made.hProcess, INFINITE) != WAIT_OBJECT_0 ||
