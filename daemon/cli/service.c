@@ -182,7 +182,8 @@ const struct subcommand command_service_fix = {
     .summary = "keep Windows from starting the services of roles",
     .details = "Sets the start type of the roles' Windows services to Manual, and removes their "
 	       "recovery actions and triggers. Services that depend on them no longer start by "
-	       "themselves either. Prints each change, and stops nothing.",
+	       "themselves either. Prints each change, and stops nothing. A running daemon "
+	       "disables the services on a standby again.",
 };
 
 const struct subcommand command_service_uninstall = {

@@ -38,3 +38,6 @@ unsigned reservations_of(const struct config *config, const char *unit);
 /* Removes the settings by which the host would start the service, on a system that has no
  * generator, and prints each change. Failures are left to `check`. */
 void service_reserve(const char *name);
+/* On such a system, makes the host refuse every start of the service but the daemon's next one, or
+ * ends that refusal for good. Stops nothing. After a failure, a start is still found as a stray. */
+void service_bar(const char *name, bool is_barred);

@@ -13,6 +13,7 @@
 #include "config/command.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/service_check.h"
+#include "daemon/platform/service_reserve.h"
 #include "daemon/platform/windows/job.h"
 #include "daemon/platform/windows/scm.h"
 #include "daemon/platform/windows/service_group.h"
@@ -345,6 +346,49 @@ START_TEST(a_service_that_stays_pending_is_killed)
 }
 END_TEST
 
+/* Windows would hold the request, and carry it out after the requester was killed. */
+START_TEST(a_start_is_not_requested_while_a_dependency_is_starting)
+{
+	behave(" stuck");
+	struct service_manager *starts = open_manager(DEPENDANT), *need = open_manager(UNIT);
+	struct service_manager *manager = open_manager(DEPENDANT);
+	HANDLE thread = CreateThread(NULL, 0, start_stuck, starts, 0, NULL);
+	until(need, SERVICE_STARTING);
+	ck_assert_uint_eq(WaitForSingleObject(thread, DEATH_MS), WAIT_TIMEOUT);
+	ck_assert_int_eq(look(manager).state, SERVICE_DOWN);
+	while (!service_try_kill(UNIT, (struct service_mark){0}, NULL))
+		Sleep(1);
+	ck_assert_uint_eq(WaitForSingleObject(thread, PATIENCE_MS), WAIT_OBJECT_0);
+	order(manager, ORDER_STOP);
+	CloseHandle(thread);
+	service_manager_close(manager);
+	service_manager_close(need);
+	service_manager_close(starts);
+}
+END_TEST
+
+START_TEST(only_the_bar_of_the_daemon_is_lifted_by_a_start)
+{
+	SC_HANDLE service = OpenServiceW(scm, titles[0], SERVICE_ALL_ACCESS);
+	struct service_manager *manager = open_manager(UNIT), *dependant = open_manager(DEPENDANT);
+	ck_assert(scm_set_start_type(service, SERVICE_DISABLED));
+	service_bar(UNIT, true);
+	ck_assert_int_eq(service_order(manager, ORDER_START, NULL), CODE_DENIED);
+	ck_assert(scm_set_start_type(service, SERVICE_DEMAND_START));
+	service_bar(UNIT, true);
+	ck_assert(!StartServiceW(service, 0, NULL) && GetLastError() == ERROR_SERVICE_DISABLED);
+	order(dependant, ORDER_START);
+	ck_assert_int_eq(look(manager).state, SERVICE_UP);
+	order(manager, ORDER_STOP);
+	until_empty(UNIT);
+	service_bar(UNIT, false);
+	ck_assert(!scm_was_barred(titles[0]));
+	service_manager_close(dependant);
+	service_manager_close(manager);
+	CloseServiceHandle(service);
+}
+END_TEST
+
 START_TEST(a_service_that_is_not_there_is_absent)
 {
 	struct service_manager *manager = open_manager("no-such.service");
@@ -552,7 +596,9 @@ int main(int argc, char **argv)
 	    names_are_those_of_windows,
 	    a_shared_process_is_never_killed,
 	    a_service_that_only_reports_a_shared_process_is_killed,
+	    only_the_bar_of_the_daemon_is_lifted_by_a_start,
 	    a_service_that_stays_pending_is_killed,
+	    a_start_is_not_requested_while_a_dependency_is_starting,
 	    a_pending_service_has_its_wait_hint_for_each_checkpoint,
 	    the_death_of_a_service_is_a_failure,
 	};

@@ -388,3 +388,8 @@ void service_reserve(const char *name)
 {
 	(void)name;
 }
+
+void service_bar(const char *name, bool is_barred)
+{
+	(void)name, (void)is_barred;
+}

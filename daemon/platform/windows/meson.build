@@ -54,6 +54,7 @@ platform_sources = files(
   'routes.c',
   'run_as.c',
   'scm.c',
+  'service_bar.c',
   'service_check.c',
   'service_group.c',
   'service_undo.c',

@@ -15,23 +15,32 @@
 #include "daemon/platform/windows/child.h"
 #include "daemon/platform/windows/system.h"
 
-enum { NEEDS_BYTES = 4096 };
+enum { NEEDS_BYTES = 4096, NEEDS_DEPTH_MAX = 16 };
 
-/* Reads a service's setting directly from the registry, so that a busy manager causes no delay.
- * Returns a Windows error code. */
-static DWORD read_setting(const wchar_t *name, const wchar_t *value, DWORD type, void *out,
-                          DWORD size)
+struct scm_key scm_key_of(const wchar_t *name)
 {
-	wchar_t key[SCM_NAME_UNITS + 64];
-	(void)text_format(key, SCM_NAME_UNITS + 64, L"SYSTEM\\CurrentControlSet\\Services\\%ls",
-	                  name);
-	return (DWORD)RegGetValueW(HKEY_LOCAL_MACHINE, key, value, type, NULL, out, &size);
+	struct scm_key key;
+	(void)text_format(key.text, sizeof key.text / sizeof *key.text,
+	                  L"SYSTEM\\CurrentControlSet\\Services\\%ls", name);
+	return key;
+}
+
+DWORD scm_read_setting(const wchar_t *name, const wchar_t *value, DWORD type, void *out, DWORD size)
+{
+	return (DWORD)RegGetValueW(HKEY_LOCAL_MACHINE, scm_key_of(name).text, value, type, NULL,
+	                           out, &size);
+}
+
+bool scm_set_start_type(SC_HANDLE service, DWORD type)
+{
+	return ChangeServiceConfigW(service, SERVICE_NO_CHANGE, type, SERVICE_NO_CHANGE, NULL, NULL,
+	                            NULL, NULL, NULL, NULL, NULL);
 }
 
 /* Reads the service's type. Returns ERROR_FILE_NOT_FOUND if there is no such service. */
 static DWORD read_type(const wchar_t *name, DWORD *type)
 {
-	return read_setting(name, L"Type", RRF_RT_REG_DWORD, type, sizeof *type);
+	return scm_read_setting(name, L"Type", RRF_RT_REG_DWORD, type, sizeof *type);
 }
 
 bool scm_is_shared(const wchar_t *name)
@@ -43,7 +52,7 @@ bool scm_is_shared(const wchar_t *name)
 bool scm_is_protected(const wchar_t *name)
 {
 	DWORD level;
-	return read_setting(name, L"LaunchProtected", RRF_RT_REG_DWORD, &level, sizeof level) ==
+	return scm_read_setting(name, L"LaunchProtected", RRF_RT_REG_DWORD, &level, sizeof level) ==
 	           NO_ERROR &&
 	       level != 0;
 }
@@ -216,9 +225,10 @@ HANDLE scm_process(SC_HANDLE service, const wchar_t *name, const SERVICE_STATUS_
 static wchar_t *scm_copy_needs(const wchar_t *name)
 {
 	wchar_t *needs = calloc(1, NEEDS_BYTES);
-	const DWORD failed = needs == NULL ? ERROR_NOT_ENOUGH_MEMORY
-	                                   : read_setting(name, L"DependOnService",
-	                                                  RRF_RT_REG_MULTI_SZ, needs, NEEDS_BYTES);
+	const DWORD failed = needs == NULL
+	                         ? ERROR_NOT_ENOUGH_MEMORY
+	                         : scm_read_setting(name, L"DependOnService", RRF_RT_REG_MULTI_SZ,
+	                                            needs, NEEDS_BYTES);
 	if (failed == NO_ERROR)
 		return needs;
 	/* Most services lack DependOnService. The manager ignores a value of another type. */
@@ -418,6 +428,19 @@ static bool start_with(SC_HANDLE service, const char *const *parameters)
 	return StartServiceW(service, count, count > 0 ? words : NULL);
 }
 
+/* The monitor of a standby may bar the service once more while it is being killed. */
+static bool lift_bar_and_start(SC_HANDLE manager, SC_HANDLE service, const wchar_t *name,
+                               const char *const *parameters)
+{
+	scm_lift_bar(manager, name);
+	if (start_with(service, parameters))
+		return true;
+	if (GetLastError() != ERROR_SERVICE_DISABLED)
+		return false;
+	scm_lift_bar(manager, name);
+	return start_with(service, parameters);
+}
+
 static bool is_in_state(SC_HANDLE service, DWORD state)
 {
 	SERVICE_STATUS_PROCESS status;
@@ -445,6 +468,29 @@ static enum code resume(SC_HANDLE manager, SC_HANDLE service, const wchar_t *nam
 	return code;
 }
 
+/*
+ * Starts the services that `name` depends on, and waits for them. The manager would do that too,
+ * but would hold the request for `name` meanwhile, and carry it out even if the lease has expired
+ * and this process has been killed by then. Failures are left to the start of `name`.
+ */
+static void start_needs(SC_HANDLE manager, const wchar_t *name, unsigned depth,
+                        struct service_progress *progress)
+{
+	wchar_t *all = depth < NEEDS_DEPTH_MAX ? scm_copy_needs(name) : NULL;
+	for (const wchar_t *at = all; at != NULL && *at != L'\0'; at += wcslen(at) + 1) {
+		SC_HANDLE need = OpenServiceW(manager, at, SERVICE_START | SERVICE_QUERY_STATUS);
+		if (need == NULL)
+			continue;
+		if (is_in_state(need, SERVICE_STOPPED)) {
+			start_needs(manager, at, depth + 1, progress);
+			(void)lift_bar_and_start(manager, need, at, NULL);
+		}
+		wait_while(need, SERVICE_START_PENDING, progress);
+		CloseServiceHandle(need);
+	}
+	free(all);
+}
+
 enum code service_order_start(SC_HANDLE manager, const wchar_t *name, const char *const *parameters,
                               struct service_progress *progress, struct error *error)
 {
@@ -453,8 +499,9 @@ enum code service_order_start(SC_HANDLE manager, const wchar_t *name, const char
 		return refuse(name, "start", error);
 	/* Wait first, because the manager counts a stopping service as already running. */
 	wait_while(service, SERVICE_STOP_PENDING, progress);
+	start_needs(manager, name, 0, progress);
 	enum code code = CODE_OK;
-	if (!start_with(service, parameters))
+	if (!lift_bar_and_start(manager, service, name, parameters))
 		code = GetLastError() == ERROR_SERVICE_ALREADY_RUNNING
 		           ? resume(manager, service, name, progress, error)
 		           : refuse(name, "start", error);

@@ -24,12 +24,32 @@ bool scm_name_of(const char *unit, wchar_t name[SCM_NAME_UNITS]);
 bool scm_is_absent(DWORD reason);
 bool scm_unit_of(const wchar_t *name, char unit[SERVICE_ID_BYTES]);
 
+/* The path of a service's settings below HKEY_LOCAL_MACHINE. */
+struct scm_key {
+	wchar_t text[SCM_NAME_UNITS + 64];
+};
+struct scm_key scm_key_of(const wchar_t *name);
+/* Reads a service's setting directly from the registry, so that a busy manager causes no delay.
+ * `type` is as for RegGetValueW. Returns a Windows error code. */
+DWORD scm_read_setting(const wchar_t *name, const wchar_t *value, DWORD type, void *out,
+                       DWORD size);
+/* Returns false on failure; see GetLastError. */
+bool scm_set_start_type(SC_HANDLE service, DWORD type);
+
 /* Returns whether the service is configured to share a process with other services. Does not ask
  * the manager. */
 bool scm_is_shared(const wchar_t *name);
 /* Returns whether the service runs as a protected process, which even an administrator can neither
  * kill nor put into a job. Does not ask the manager. */
 bool scm_is_protected(const wchar_t *name);
+
+/* The bar: the start type Disabled, where the daemon has set it and not an administrator. */
+
+/* Returns whether the daemon has ever barred the service, so that it may enable it. Does not ask
+ * the manager. */
+bool scm_was_barred(const wchar_t *name);
+/* Sets the start type to Manual if the service is barred. A failure shows at the start. */
+void scm_lift_bar(SC_HANDLE manager, const wchar_t *name);
 
 struct scm_entry {
 	wchar_t name[SCM_NAME_UNITS];
@@ -101,8 +121,8 @@ struct service_progress {
 void service_progress_update(struct service_progress *progress,
                              const SERVICE_STATUS_PROCESS *status);
 
-/* Starts a service; the manager starts its dependencies. Returns once the service has a process,
- * which may still be starting. */
+/* Starts a service after its dependencies, even if they are barred. Returns once the service has a
+ * process, which may still be starting. */
 enum code service_order_start(SC_HANDLE manager, const wchar_t *name, const char *const *parameters,
                               struct service_progress *progress, struct error *error);
 /* Stops a service after its dependants, outermost first, and waits until all have stopped. */

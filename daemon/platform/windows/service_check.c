@@ -68,8 +68,7 @@ static bool read_settings(SC_HANDLE handle, bool is_set[SETTINGS])
 
 static bool set_manual(SC_HANDLE handle)
 {
-	return ChangeServiceConfigW(handle, SERVICE_NO_CHANGE, SERVICE_DEMAND_START,
-	                            SERVICE_NO_CHANGE, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+	return scm_set_start_type(handle, SERVICE_DEMAND_START);
 }
 
 /* Clears the recovery actions. The list must not be NULL, or Windows would leave them unchanged. */
@@ -96,7 +95,7 @@ static const struct {
 
 struct survey {
 	bool is_dependant;
-	bool spares_disabled; /* a service that an administrator has disabled stays as it is */
+	bool spares_disabled; /* enables no service, and skips one that an administrator disabled */
 	/* NULL if the survey is to change nothing */
 	void (*changed)(const char *service, const char *how);
 	void (*planned)(void *context, const struct service_change *change); /* may be NULL */
@@ -135,6 +134,8 @@ static enum code survey_one(SC_HANDLE manager, const wchar_t *name, void *contex
 		                      "%s: cannot read the service's settings", title);
 	if (handle != NULL)
 		CloseServiceHandle(handle);
+	if (survey->spares_disabled && scm_was_barred(name))
+		is_set[IS_DISABLED] = false;
 	const bool matters =
 	    !is_set[IS_DISABLED] || !(survey->is_dependant || survey->spares_disabled);
 	for (size_t i = 0; matters && code == CODE_OK && i < SETTINGS; i++) {
@@ -237,7 +238,8 @@ static void inspect(const struct search *search, const wchar_t *name)
 		find_real_name(search->manager, name, &service);
 	const bool is_sought = search->program == NULL ||
 	                       (is_known && runs(answer.config.lpBinaryPathName, search->program));
-	service.is_masked = is_known && answer.config.dwStartType == SERVICE_DISABLED;
+	service.is_masked =
+	    is_known && answer.config.dwStartType == SERVICE_DISABLED && !scm_was_barred(name);
 	if (is_known && is_sought)
 		describe(search->manager, name, handle, &service);
 	if (handle != NULL)

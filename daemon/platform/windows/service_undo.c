@@ -13,6 +13,7 @@
 #include <string.h>
 #include <windows.h>
 
+#include "daemon/platform/service_reserve.h"
 #include "daemon/platform/windows/scm.h"
 #include "daemon/platform/windows/system.h"
 
@@ -195,8 +196,7 @@ static DWORD write_settings(SC_HANDLE service, struct settings *settings)
 	DWORD failed = NO_ERROR;
 
 	(void)privilege_take("SeShutdownPrivilege");
-	if (!ChangeServiceConfigW(service, SERVICE_NO_CHANGE, settings->start_type,
-	                          SERVICE_NO_CHANGE, NULL, NULL, NULL, NULL, NULL, NULL, NULL))
+	if (!scm_set_start_type(service, settings->start_type))
 		failed = GetLastError();
 	if (settings->delay.fDelayedAutostart && settings->start_type == SERVICE_AUTO_START &&
 	    !ChangeServiceConfig2W(service, SERVICE_CONFIG_DELAYED_AUTO_START_INFO,
@@ -223,6 +223,7 @@ enum code services_restore(const struct service_saved *saved, struct error *erro
 		return error_set(
 		    error, CODE_DAMAGED,
 		    "cannot restore a service's settings: the saved settings are damaged");
+	service_bar(saved->name, false);
 	enum code code =
 	    open_service(&opened, saved->name, SERVICE_CHANGE_CONFIG | SERVICE_START, error);
 	if (code == CODE_OK) {

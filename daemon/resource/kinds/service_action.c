@@ -506,6 +506,9 @@ enum service_result service_stop(const char *name)
 {
 	struct service_manager *manager = NULL;
 	struct service_view view;
+	/* This comes first, since the manager may still hold the request of a killed start. */
+	if (getenv(SERVICE_RESERVE_VARIABLE) != NULL)
+		service_bar(name, true);
 	const enum service_result result = begin(&manager, name, &view);
 	return stop(manager, &view, result, false);
 }

@@ -121,6 +121,15 @@ static enum code watch_connection(struct service_manager *manager, const char *n
 	return error->code;
 }
 
+/* This is repeated, because an installer may restore the service's settings. */
+static void reserve_on_standby(const char *name)
+{
+	const bool is_reserved = getenv(SERVICE_RESERVE_VARIABLE) != NULL;
+	if (is_reserved)
+		service_reserve(name);
+	service_bar(name, is_reserved);
+}
+
 static enum service_result print_sights(const char *name, enum watcher watcher)
 {
 	unsigned pause_ms = RECONNECT_FIRST_MS;
@@ -130,10 +139,8 @@ static enum service_result print_sights(const char *name, enum watcher watcher)
 		enum code code = service_manager_open(&manager, name, &error);
 		if (code == CODE_OK && watcher != WATCHER_OWNER)
 			service_spare(manager);
-		/* This is repeated, because an installer may restore the service's settings. */
-		if (code == CODE_OK && watcher == WATCHER_STANDBY &&
-		    getenv(SERVICE_RESERVE_VARIABLE) != NULL)
-			service_reserve(name);
+		if (code == CODE_OK && watcher == WATCHER_STANDBY)
+			reserve_on_standby(name);
 		if (code == CODE_OK)
 			code = watch_connection(manager, name, watcher, &error);
 		service_manager_close(manager);
