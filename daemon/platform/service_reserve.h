@@ -8,6 +8,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #include "config/config.h"
 #include "proto/base/error.h"
@@ -41,3 +42,8 @@ void service_reserve(const char *name);
 /* On such a system, makes the host refuse every start of the service but the daemon's next one, or
  * ends that refusal for good. Stops nothing. After a failure, a start is still found as a stray. */
 void service_bar(const char *name, bool is_barred);
+
+/* Returns CODE_DENIED, with the remedies, if the service would keep running after the death of the
+ * whole daemon, on a system that has no watchdog for that case. `guard` is the daemon's process;
+ * 0 stands for the daemon that has started this process, or else for the installed one. */
+enum code service_check_outliving(const char *name, int64_t guard, struct error *error);

@@ -574,17 +574,6 @@ static void check_parameters(const struct unit *unit)
 	service_manager_close(manager);
 }
 
-static bool is_fenced(const struct config *config, const struct config_resource *resource)
-{
-	const uint64_t roles = roles_listing(config, (uint8_t)(resource - config->resources));
-
-	for (uint8_t r = 0; r < config->setup.role_count; r++)
-		if ((roles >> r & 1) != 0 && config->setup.roles[r].node_count > 1 &&
-		    !config->setup.roles[r].fences && !config->setup.is_pair)
-			return false;
-	return true;
-}
-
 /* Checks what the daemon cannot stop, or cannot prove to be stopped. */
 static void check_stoppable(const struct unit *unit)
 {
@@ -593,22 +582,25 @@ static void check_stoppable(const struct unit *unit)
 	const char *name = unit->title.text;
 	struct service_view view;
 	const bool is_known = look_up_unit(name, &view);
+	struct error error;
 
 	if (is_known && view.defect != NULL)
 		check_missing(unit->check, unit->row, "%s: %s", name, view.defect);
 	if (is_known && view.abandons_container && !overlap_is_accepted(config, resource))
 		check_missing(unit->check, unit->row, SERVICE_ABANDONS_FORMAT, name,
 		              resource->name);
-	/* Only on Windows, where no watchdog covers the death of the daemon. */
-	if (!service_can_be_killed(name) && unit_type_of(name) != UNIT_MOUNT &&
-	    !resource->everywhere && !resource->accepts_overlap && !config->accepts_overlap &&
-	    !is_fenced(config, resource))
-		check_missing(
-		    unit->check, unit->row,
-		    "service %s is protected or has no process of its own, and is never killed: if "
-		    "the daemon dies, it runs on two nodes; set fence for the role, or "
-		    "accept_overlap = yes for the resource",
-		    name);
+	if (resource->kill_suffices == KILL_SUFFICES && !service_can_be_killed(name))
+		check_missing(unit->check, unit->row,
+		              "service %s is protected or has no process of its own, and is never "
+		              "killed: remove kill_suffices",
+		              name);
+	if (!overlap_matters_anywhere(config, resource) ||
+	    service_check_outliving(name, unit->check->guard, &error) == CODE_OK)
+		return;
+	if (error.code == CODE_DENIED)
+		check_missing(unit->check, unit->row, "%s", error.text);
+	else
+		check_unknown(unit->check, unit->row, "%s", error.text);
 }
 
 /* The daemon finds out at each start whether anything is left to watch, and `status` says so. */

@@ -393,3 +393,9 @@ void service_bar(const char *name, bool is_barred)
 {
 	(void)name, (void)is_barred;
 }
+
+enum code service_check_outliving(const char *name, int64_t guard, struct error *error)
+{
+	(void)name, (void)guard, (void)error;
+	return CODE_OK;
+}

@@ -273,6 +273,12 @@ static bool find(HANDLE processes[KEEPERS])
 	return true;
 }
 
+DWORD keepers_guard(void)
+{
+	HANDLE processes[KEEPERS];
+	return find(processes) ? GetProcessId(processes[1]) : 0;
+}
+
 static bool keep(HANDLE job, const char *name, HANDLE keeper)
 {
 	char mark[CHILD_GROUP_BYTES + 16];

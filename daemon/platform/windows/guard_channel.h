@@ -50,6 +50,9 @@ struct keepers {
 bool keepers_open(struct keepers *keepers);
 void keepers_close(struct keepers *keepers); /* accepts an all-zero struct */
 
+/* Returns the process ID of the guard among this process's keepers, or 0 if it has none. */
+DWORD keepers_guard(void);
+
 /* Call this after a keeper failed to receive a job. Returns whether the cause is that the keeper is
  * exiting or has exited. Preserves GetLastError. */
 bool keeper_is_gone(HANDLE keeper);

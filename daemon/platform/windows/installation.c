@@ -19,10 +19,13 @@
 #include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
+#include "daemon/platform/service_reserve.h"
 #include "daemon/platform/windows/directory_check.h"
+#include "daemon/platform/windows/guard_channel.h"
 #include "daemon/platform/windows/host_log.h"
 #include "daemon/platform/windows/logon.h"
 #include "daemon/platform/windows/port_reservation.h"
+#include "daemon/platform/windows/scm.h"
 #include "daemon/platform/windows/spawn.h"
 #include "daemon/platform/windows/system.h"
 
@@ -145,6 +148,73 @@ enum code platform_check_boot(const char *state_dir, struct error *error)
 	return found.config.dwStartType <= SERVICE_AUTO_START
 	           ? CODE_OK
 	           : error_set(error, CODE_DENIED, "sc.exe config failoverd start= auto");
+}
+
+/*
+ * A service that cannot be killed outlives a dead daemon. Its role has a release that covers the
+ * stop, and the ledger outlives the daemon too. So the daemon that Windows starts a second later
+ * renews the lease, stops the service, or resets the host in time.
+ */
+
+/* Windows repeats the last action for all further failures. */
+static bool restarts_at_once(const SERVICE_FAILURE_ACTIONSW *recovery)
+{
+	for (DWORD i = 0; i < recovery->cActions; i++)
+		if (recovery->lpsaActions[i].Type != SC_ACTION_RESTART ||
+		    recovery->lpsaActions[i].Delay > AGAIN_MS)
+			return false;
+	return recovery->cActions > 0;
+}
+
+static const char AS_SERVICE[] = "run the daemon as a service";
+
+/* Sets *remedy to NULL if Windows restarts the daemon with this guard; see
+ * service_check_outliving. Returns false on failure; see GetLastError. */
+static bool find_restart_remedy(SC_HANDLE service, int64_t guard, const char **remedy)
+{
+	union {
+		QUERY_SERVICE_CONFIGW config;
+		SERVICE_FAILURE_ACTIONSW recovery;
+		BYTE bytes[CONFIG_BYTES];
+	} settings, actions;
+	SERVICE_STATUS_PROCESS status;
+	DWORD size;
+	if (!scm_query(service, &status) ||
+	    !QueryServiceConfigW(service, &settings.config, sizeof settings, &size) ||
+	    !QueryServiceConfig2W(service, SERVICE_CONFIG_FAILURE_ACTIONS, actions.bytes,
+	                          sizeof actions, &size))
+		return false;
+	if (guard > 0 && guard != status.dwProcessId)
+		*remedy = AS_SERVICE;
+	else if (settings.config.dwStartType == SERVICE_DISABLED)
+		*remedy = "run sc.exe config failoverd start= auto";
+	else if (!restarts_at_once(&actions.recovery))
+		*remedy = "run sc.exe failure failoverd reset= 0 actions= restart/1000";
+	else
+		*remedy = NULL;
+	return true;
+}
+
+enum code service_check_outliving(const char *name, int64_t guard, struct error *error)
+{
+	static const char what[] = "query the daemon's service";
+	const char *remedy = AS_SERVICE;
+	struct service service;
+	if (service_can_be_killed(name))
+		return CODE_OK;
+	enum code code =
+	    open_service(&service, SERVICE_QUERY_CONFIG | SERVICE_QUERY_STATUS, what, error);
+	if (code == CODE_OK &&
+	    !find_restart_remedy(service.service, guard > 0 ? guard : keepers_guard(), &remedy))
+		code = failed(GetLastError(), what, error);
+	close_service(&service);
+	if (code != CODE_OK && code != CODE_NOT_FOUND)
+		return error->code = CODE_SYSTEM;
+	return remedy == NULL
+	           ? CODE_OK
+	           : error_set(error, CODE_DENIED,
+	                       "%s would outlive a dead daemon: %s, or set accept_overlap = yes",
+	                       name, remedy);
 }
 
 /* Installing. */

@@ -320,6 +320,18 @@ static bool is_stop_covered(const struct service_view *view)
 	return ms == NULL || doubt_stop_limit(view).ns / 1000000 <= strtoll(ms, NULL, 10);
 }
 
+/* Returns SERVICE_IS_DOWN if a second copy matters, and nothing would stop the service after the
+ * death of the daemon. */
+static enum service_result refuse_outliving(const char *name)
+{
+	struct error error;
+	if (getenv(SERVICE_COVERED_VARIABLE) == NULL ||
+	    service_check_outliving(name, 0, &error) == CODE_OK)
+		return SERVICE_IS_FINE;
+	return print_result(error.code == CODE_DENIED ? SERVICE_IS_DOWN : SERVICE_IS_UNKNOWN,
+	                    error.text);
+}
+
 /* Makes one attempt to start the service, and closes `manager`, which is NULL if there is no
  * connection yet. Sets *is_barred if the reservations may be the reason for a failure. */
 static enum service_result try_start(struct service_manager *manager, const char *name,
@@ -338,7 +350,8 @@ static enum service_result try_start(struct service_manager *manager, const char
 		(void)printf("%s: %s\n", name, missing);
 		return end(manager, SERVICE_IS_DOWN);
 	}
-	if ((result = verify_dependencies(manager, name)) != SERVICE_IS_FINE)
+	if ((result = verify_dependencies(manager, name)) != SERVICE_IS_FINE ||
+	    (result = refuse_outliving(name)) != SERVICE_IS_FINE)
 		return end(manager, result);
 	if (!service_set_parameters(manager, parameters))
 		return end(
