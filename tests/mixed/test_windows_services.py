@@ -95,7 +95,7 @@ def test_one_command_fixes_what_check_finds(node):
     assert "Agent: start type changed from Automatic to Manual" in node.failoverd("service", "fix")
     after = node.failoverd("check")
     assert after.count("only the daemon starts") == 3, after
-    assert "is never killed" not in after  # the role has no other node
+    assert "would outlive" not in after  # the role has no other node
     assert node.iis() == {"Stopped false"}
 
 
@@ -156,7 +156,7 @@ def test_what_starts_without_its_role_is_stopped_and_shown(node):
     node.wait_log("alpha", "app: released", timeout=PATIENCE)
     assert node.iis() == {"Stopped false"}
     node.pool.write_text("Started true")
-    node.type("sc", "start", SQL)
+    node.type(ACTOR, "force", SQL)
     for resource in "sql", "pool":
         node.wait_log(
             "alpha",

@@ -11,6 +11,8 @@
 #include <windows.h>
 
 #include <sddl.h>
+#include <tlhelp32.h>
+#include <winternl.h>
 
 enum { PATIENCE_MS = 60000, SLOW_MS = 300, BEAT_MS = 2, BEAT_BYTES = 96, EPOCH_BYTES = 24 };
 static const uint64_t TICKS_A_SECOND = 10000000; /* of 100 ns, since 1601 */
@@ -136,6 +138,55 @@ static int run_unelevated(int count, wchar_t **words)
 	return (int)status;
 }
 
+/* privileges: prints the number of each that it has. */
+static int print_privileges(int count, wchar_t **words)
+{
+	union {
+		TOKEN_PRIVILEGES list;
+		BYTE bytes[1024];
+	} held;
+	HANDLE token = NULL;
+	DWORD size;
+	(void)count, (void)words;
+	if (!OpenProcessToken(GetCurrentProcess(), TOKEN_QUERY, &token) ||
+	    !GetTokenInformation(token, TokenPrivileges, &held, sizeof held, &size))
+		return 2;
+	const LUID_AND_ATTRIBUTES *each = held.list.Privileges;
+	(void)printf("privileges:");
+	for (DWORD i = 0; i < held.list.PrivilegeCount; i++)
+		(void)printf(" %lu", each[i].Luid.LowPart);
+	(void)printf("\n");
+	return 0;
+}
+
+static void print_command_line(HANDLE process)
+{
+	PROCESS_BASIC_INFORMATION facts;
+	RTL_USER_PROCESS_PARAMETERS given;
+	PEB block;
+	wchar_t line[4096] = L"";
+	if (NtQueryInformationProcess(process, ProcessBasicInformation, &facts, sizeof facts,
+	                              NULL) == 0 &&
+	    ReadProcessMemory(process, facts.PebBaseAddress, &block, sizeof block, NULL) &&
+	    ReadProcessMemory(process, block.ProcessParameters, &given, sizeof given, NULL) &&
+	    given.CommandLine.Length < sizeof line &&
+	    ReadProcessMemory(process, given.CommandLine.Buffer, line, given.CommandLine.Length,
+	                      NULL))
+		(void)printf("%ls\n", line);
+}
+
+/* list: prints the command lines as the Task Manager finds them, which no program of wine does. */
+static int list_processes(int count, wchar_t **words)
+{
+	PROCESSENTRY32W entry = {.dwSize = sizeof entry};
+	HANDLE all = CreateToolhelp32Snapshot(TH32CS_SNAPPROCESS, 0);
+	(void)count, (void)words;
+	for (BOOL has = Process32FirstW(all, &entry); has; has = Process32NextW(all, &entry))
+		print_command_line(OpenProcess(PROCESS_QUERY_INFORMATION | PROCESS_VM_READ, FALSE,
+		                               entry.th32ProcessID));
+	return 0;
+}
+
 /* --- a service */
 
 struct service {
@@ -195,6 +246,23 @@ static int send_control(int count, wchar_t **words)
 	                                    words[2],
 	                                    SERVICE_PAUSE_CONTINUE | SERVICE_USER_DEFINED_CONTROL),
 	                       wcstoul(words[3], NULL, 10), &status);
+}
+
+/* force SERVICE: enables a service and starts it, as an installer may. The daemon can disable it
+ * again in between. */
+static int force_start(int count, wchar_t **words)
+{
+	const DWORD same = SERVICE_NO_CHANGE;
+	SC_HANDLE forced = OpenServiceW(OpenSCManagerW(NULL, NULL, SC_MANAGER_CONNECT),
+	                                words[count - 1], SERVICE_CHANGE_CONFIG | SERVICE_START);
+	while (ChangeServiceConfigW(forced, same, SERVICE_DEMAND_START, same, NULL, NULL, NULL,
+	                            NULL, NULL, NULL, NULL)) {
+		if (StartServiceW(forced, 0, NULL))
+			return 0;
+		if (GetLastError() != ERROR_SERVICE_DISABLED)
+			break;
+	}
+	return 1;
 }
 
 /* Appends "SECONDS PROCESS [EPOCH]", as tests/lab/tools/beacon.c does on Linux, by the lease clock
@@ -368,6 +436,9 @@ int wmain(int count, wchar_t **words)
 	    {L"hold", hold_open},
 	    {L"control", send_control},
 	    {L"unelevated", run_unelevated},
+	    {L"privileges", print_privileges},
+	    {L"list", list_processes},
+	    {L"force", force_start},
 	};
 	for (size_t i = 0; count > 1 && i < sizeof acts / sizeof *acts; i++)
 		if (wcscmp(words[1], acts[i].word) == 0)

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * A stand-in for appcmd.exe of IIS. Each site or pool is a file, C:\iis\site.NAME or
- * C:\iis\apppool.NAME, with its state and whether it starts by itself: "Stopped true".
+ * C:\iis\apppool.NAME, with its state and whether it starts by itself: "Stopped true". Every
+ * stop fails while C:\iis\stuck exists.
  */
 #include <stdbool.h>
 #include <stdio.h>
@@ -45,7 +46,8 @@ int main(int count, char **words)
 		return save(path, state, "false");
 	if (strcmp(verb, "start") == 0 && strcmp(state, "Stopped") == 0)
 		return save(path, "Started", "true");
-	if (strcmp(verb, "stop") == 0 && strcmp(state, "Started") == 0)
+	if (strcmp(verb, "stop") == 0 && strcmp(state, "Started") == 0 &&
+	    GetFileAttributesA("C:\\iis\\stuck") == INVALID_FILE_ATTRIBUTES)
 		return save(path, "Stopped", automatic);
 	return refuse(ERROR_INVALID_PARAMETER);
 }

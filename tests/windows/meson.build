@@ -15,7 +15,7 @@ test('same', python, args: [files('same.py'), meson.project_source_root(), sim, 
 
 # What the others start. Its own start counts as part of each takeover, so it is kept short, too.
 actor = executable('actor', 'actor.c', '../../daemon/platform/windows/canary.c',
-  link_args: '-municode')
+  link_args: ['-municode', '-lntdll'])
 appcmd = executable('appcmd', 'appcmd.c')
 foreach name : ['access', 'child', 'datagrams', 'dependants', 'dns', 'fence', 'guard', 'host',
     'log_file', 'network', 'reasons', 'registry', 'service_undo', 'services']
@@ -56,7 +56,7 @@ test('event_log', python, args: [files('event_log.py'), failoverd_exe, actor],
 test('roles', python, args: [files('roles.py'), failoverd_exe, actor,
     files('../../examples/windows/ssis-service-own-settings.ini')],
   suite: ['unit', 'release'], is_parallel: false, timeout: 240)
-foreach name : ['paused', 'follow']
+foreach name : ['paused', 'follow', 'exposure', 'barred']
   test(name, python, args: [files(name + '.py'), failoverd_exe, actor],
     suite: ['unit', 'release'], is_parallel: false, timeout: 360)
 endforeach

@@ -60,7 +60,8 @@ def a_paused_service_without_its_role_is_a_stray(program, actor):
     """A drained node leaves it alone until it has been paused."""
     for count, control in enumerate((PAUSE, PAUSE_PENDING), 1):
         run(program, "drain", "alpha")
-        run("net", "start", "pausable")
+        run(actor, "force", "pausable")
+        wait_until(lambda: is_in("RUNNING"), LOG)
         run(actor, "control", "pausable", control)
         run(program, "resume", "alpha")
         wait_until(lambda n=count: read_log().count("did not own its role: stopped") == n, LOG)

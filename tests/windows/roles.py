@@ -94,15 +94,15 @@ def a_service_that_hangs_is_restarted():
     assert re.search(r"beacon.*probe.*C:/beats", read_log()), read_log()
 
 
-def a_service_that_comes_back_without_its_role_is_stopped(program):
-    """As by its recovery actions, which wine does not have."""
+def a_service_that_comes_back_without_its_role_is_stopped(program, actor):
+    """As by an installer that enables it."""
 
     def is_stopped():
         return "STOPPED" in run("sc", "query", "probed")
 
     run(program, "stop", "app")
     wait_until(lambda: "app: released" in read_log() and is_stopped(), LOG)
-    run("sc", "start", "probed")
+    run(actor, "force", "probed")
     wait_until(
         lambda: "beacon: ran on alpha, which did not own its role: stopped" in read_log(), LOG
     )
@@ -199,7 +199,7 @@ def main(program, actor, example):
         with role_up(program, "file, registry, beacon", settings + PROBED) as guard:
             expect_settings(settings, "owner")
             a_service_that_hangs_is_restarted()
-            a_service_that_comes_back_without_its_role_is_stopped(program)
+            a_service_that_comes_back_without_its_role_is_stopped(program, actor)
             the_guard_keeps_the_port_while_no_worker_runs(program, guard)
         expect_settings(settings, "standby")
     finally:

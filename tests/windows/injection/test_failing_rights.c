@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Reboots and logons while one function of Windows fails. These are no sweeps, because a reboot
- * must never succeed here, and wine cannot log a user on.
+ * Reboots, logons and permissions while one function of Windows fails. These are no sweeps,
+ * because a reboot must never succeed here, and wine cannot log a user on.
  */
 #include <check.h>
 #include <string.h>
 
+#include "config/command.h"
+#include "daemon/platform/files.h"
+#include "daemon/platform/run_as.h"
 #include "daemon/platform/watchdog.h"
 #include "tests/suite.h"
 #include "tests/windows/injection/injector.h"
@@ -62,9 +65,31 @@ START_TEST(a_shortage_is_not_taken_for_a_missing_privilege)
 }
 END_TEST
 
+START_TEST(a_file_whose_permissions_cannot_be_read_is_not_trusted)
+{
+	static const char path[] = "C:\\windows\\system32\\cmd.exe";
+	const struct command_place place = {.directory = ""};
+	struct command command = {0};
+	struct error error;
+	const char *advice;
+	command_add(&command, path);
+	failing = "";
+	ck_assert_int_eq(platform_writers(path, &advice, &error), WRITERS_TRUSTED);
+	ck_assert_msg(platform_check_exposure(&place, &command, &error) == CODE_OK, "%s",
+	              error.text);
+	failing = "GetNamedSecurityInfoW";
+	ck_assert_int_eq(platform_writers(path, &advice, &error), WRITERS_UNKNOWN);
+	ck_assert_ptr_nonnull(strstr(error.text, "cannot read its permissions"));
+	failing = "GetSecurityInfo";
+	ck_assert_int_eq(platform_check_exposure(&place, &command, &error), CODE_DENIED);
+}
+END_TEST
+
 int main(void)
 {
-	const TTest *const tests[SUITE_TESTS_MAX] = {a_reboot_that_is_refused_says_why};
+	const TTest *const tests[SUITE_TESTS_MAX] = {
+	    a_reboot_that_is_refused_says_why,
+	    a_file_whose_permissions_cannot_be_read_is_not_trusted};
 	const struct suite suite = {
 	    .name = "failing rights",
 	    .loops = {{a_reboot_is_tried_even_if_its_privilege_cannot_be_enabled, 2},
