@@ -9,7 +9,7 @@ if has_msi
   msi_actions = shared_library('msi_actions', msi_sources,
     dependencies: [daemon, cc.find_library('msi'), cc.find_library('netapi32')])
   stand_in = executable('verify-stand-in', 'verify_stand_in.c',
-    program_resources['verify-stand-in'])
+    program_resources['verify-stand-in'], link_args: ['-lntdll', '-lws2_32'])
   msi_words = [files('../../packaging/windows/msi.py'), '--version', meson.project_version(),
     '--strip', find_program('strip').full_path(), '--actions', msi_actions,
     '--programs', failoverd_exe, tools_exe, web_exe, stand_in, '--manuals', manuals]

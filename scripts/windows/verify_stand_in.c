@@ -2,8 +2,9 @@
 /*
  * What the roles of `verify.ps1 -Lab` run, and the calls that PowerShell lacks.
  *
- *   service             a service that does nothing
+ *   service             a service that does nothing; the control 200 keeps it busy for a while
  *   try REPORT PATH...  reports its account, the error of opening each path, and a Ctrl+C
+ *   take REPORT PORT    reports the errors of taking a UDP port, and names like the daemon's
  *   freeze PID...       suspends these processes
  *   runs PID            exits with 0 if this process runs
  *   hold MARK PATH...   opens the files as a backup does, creates MARK, and ends when MARK is gone
@@ -13,11 +14,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <winsock2.h>
 #include <windows.h>
+#include <winternl.h>
 
 #include <ntsecapi.h>
 
-enum { NAME_BYTES = 257, RECHECK_MS = 50, LINE_BYTES = 4096 };
+enum { NAME_BYTES = 257, RECHECK_MS = 50, LINE_BYTES = 4096, CONTROL_BUSY = 200, BUSY_MS = 15000 };
 
 static HANDLE stop; /* the handler of Ctrl+C gets no context */
 
@@ -25,6 +28,8 @@ static void WINAPI on_control(DWORD control)
 {
 	if (control == SERVICE_CONTROL_STOP)
 		(void)SetEvent(stop);
+	if (control == CONTROL_BUSY)
+		Sleep(BUSY_MS);
 }
 
 static BOOL WINAPI on_interrupt(DWORD event)
@@ -66,6 +71,47 @@ static int try_paths(const char *path, char **paths)
 	(void)WaitForSingleObject(stop, INFINITE);
 	(void)fputs("interrupted\n", report);
 	return fclose(report) == 0 ? 0 : 1;
+}
+
+/* No daemon of the lab has this address, so only a filter can refuse the bind. */
+static int take_port(const char *port)
+{
+	const struct sockaddr_in at = {.sin_family = AF_INET,
+	                               .sin_port = htons((u_short)strtoul(port, NULL, 10)),
+	                               .sin_addr.s_addr = inet_addr("127.0.0.9")};
+	(void)WSAStartup(MAKEWORD(2, 2), &(WSADATA){0});
+	return bind(socket(AF_INET, SOCK_DGRAM, 0), (const struct sockaddr *)&at, sizeof at) == 0
+	           ? 0
+	           : WSAGetLastError();
+}
+
+static DWORD take_pipe(void)
+{
+	return CreateNamedPipeA("\\\\.\\pipe\\ProtectedPrefix\\Administrators\\failoverd-verify",
+	                        PIPE_ACCESS_DUPLEX, PIPE_TYPE_BYTE, 1, 0, 0, 0,
+	                        NULL) != INVALID_HANDLE_VALUE
+	           ? NO_ERROR
+	           : GetLastError();
+}
+
+NTSYSAPI NTSTATUS NTAPI NtCreateJobObject(HANDLE *job, ACCESS_MASK access, OBJECT_ATTRIBUTES *name);
+
+static DWORD take_job(void)
+{
+	wchar_t path[] = L"\\failoverd-verify";
+	UNICODE_STRING name = {sizeof path - sizeof *path, sizeof path, path};
+	OBJECT_ATTRIBUTES attributes = {.Length = sizeof attributes, .ObjectName = &name};
+	HANDLE job;
+	return LsaNtStatusToWinError(NtCreateJobObject(&job, JOB_OBJECT_QUERY, &attributes));
+}
+
+static int take_names(const char *path, const char *port)
+{
+	FILE *report = fopen(path, "w");
+	if (report == NULL)
+		return 1;
+	(void)fprintf(report, "%d %lu %lu\n", take_port(port), take_pipe(), take_job());
+	return fclose(report) == 0 && WaitForSingleObject(stop, INFINITE) == WAIT_OBJECT_0 ? 0 : 1;
 }
 
 static int freeze(char **pids)
@@ -188,6 +234,8 @@ int main(int count, char **words)
 		return StartServiceCtrlDispatcherA(table) ? 0 : 1;
 	if (count > 2 && strcmp(words[1], "try") == 0)
 		return try_paths(words[2], words + 3);
+	if (count == 4 && strcmp(words[1], "take") == 0)
+		return take_names(words[2], words[3]);
 	if (count > 2 && strcmp(words[1], "freeze") == 0)
 		return freeze(words + 2);
 	if (count == 3 && strcmp(words[1], "runs") == 0)

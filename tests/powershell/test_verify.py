@@ -116,7 +116,10 @@ POINTS = {
     ),
     "check beside an address": ("Fake Get-ToolResult (Ran 0 'ok  addresses: x')", "ok >MISSING"),
     "restart of the daemon": ("Fake Get-Status @{ incarnation = 1 } @{ incarnation = 2 }", "2>1"),
-    "recovery actions of a role": ("""Fake Invoke-Tool '"stray-gone"'""", "-gone>"),
+    "recovery actions of a role": ("""Fake Invoke-Tool '"released"'""", "released>stray-gone"),
+    "a start on a standby": ("Fake Test-Service $true", "true>false"),
+    "a blocked start": ("Fake Start-Tool, Wait-Tool; Fake Test-Service $false $true", "true>false"),
+    "port and names of the daemon": ("Fake Get-StandInReport '10013 5 5'", "10013>0", "5 5>5 0"),
     "service fix": (
         """Fake Get-ItemProperty @{ Start = 3 }; Fake Test-Service $true; Fake Get-ToolResult `
            (Ran 1 'recovery actions, triggers, start type') (Ran 0 'only the daemon starts')""",

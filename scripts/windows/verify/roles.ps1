@@ -89,11 +89,40 @@ function Test-RoleRecovery {
     $null = Invoke-Tool sc.exe 'failure', $name, 'reset=', 60, 'actions=', 'restart/10000'
     $null = Invoke-Tool taskkill.exe '/f', '/pid', (Get-ServiceProcess $name)
     Stop-LabRole
-    Wait-Until 'Windows restarts the service, and the daemon stops it' {
-        (Invoke-Tool $Failoverd 'history', '--json') -match '"stray-gone"'
-    }
-    Assert-That (Test-Service $name STOPPED) 'the service runs without its role'
-    'Windows restarted the service without its role, and the daemon stopped it'
+    Start-Sleep -Seconds 15
+    Assert-That ((Invoke-Tool $Failoverd 'history', '--json') -notmatch '"stray') (
+        'Windows restarted the service without its role')
+    'Windows did not restart the service without its role'
+}
+
+function Test-StandbyStart {
+    Use-LabCluster $ServiceRole
+    Add-Undo { Stop-LabCluster }
+    Stop-LabRole
+    $null = Get-ToolResult sc.exe 'start', $LabServices.alpha
+    Assert-That (Test-Service $LabServices.alpha STOPPED) 'the service starts by hand'
+    Assert-Failoverd 'start', 'app'
+    Wait-Until 'app is up again' { Test-Owner alpha }
+    'only the daemon can start the service'
+}
+
+# Windows holds a start while another service is busy with a control. The daemon's stop disables
+# the service meanwhile, as this point does.
+function Test-BlockedStart {
+    Use-LabCluster $ServiceRole
+    $name = "$LabName-blocked"
+    $null = Invoke-Tool sc.exe 'create', $name, 'binPath=', "$StandIn service"
+    Add-Undo { 'stop', 'delete' | ForEach-Object { Get-ToolResult sc.exe $_, "$LabName-blocked" } }
+    $busy = Start-Tool sc.exe 'control', $LabServices.alpha, 200
+    Start-Sleep -Seconds 2
+    $start = Start-Tool sc.exe 'start', $name
+    Start-Sleep -Seconds 2
+    $isHeld = -not (Test-Service $name RUNNING)
+    $null = Invoke-Tool sc.exe 'config', $name, 'start=', 'disabled'
+    $null = (Wait-Tool $busy), (Wait-Tool $start)
+    if (-not $isHeld) { return 'a busy service does not hold the start of another' }
+    Assert-That (Test-Service $name STOPPED) 'a held start ran after the service was disabled'
+    'a held start fails once the service is disabled'
 }
 
 function Test-ServiceFix {
@@ -116,16 +145,26 @@ function Test-ServiceFix {
     'start type, trigger and recovery actions were found and removed'
 }
 
-# The lines of a process of a role: its account, and the errors for key, pipe and its own program.
-function Get-ProcessReport {
+# The report of a process of a role, once it has so many lines.
+function Get-StandInReport($Verb, $Operands, $Lines) {
     Assert-Lab
     $null = New-Item "$LabDirectory\open" -ItemType Directory -Force
     $null = Invoke-Tool icacls.exe "$LabDirectory\open", '/grant', 'failoverd-services:(OI)M'
     $null = Invoke-Tool icacls.exe $StandIn, '/grant', 'failoverd-services:RX'
-    Use-LabCluster 'type = process',
-        "command = '$StandIn' try '$ProcessReport' '$Data\node.key' '\\.\pipe\$Pipe' '$StandIn'"
-    Wait-Until 'it reports' { @(Get-Content $ProcessReport -ErrorAction Ignore).Count -eq 4 }
+    Use-LabCluster 'type = process', "command = '$StandIn' $Verb '$ProcessReport' $Operands"
+    Wait-Until 'it reports' { @(Get-Content $ProcessReport -ErrorAction Ignore).Count -eq $Lines }
     Get-Content $ProcessReport
+}
+
+# Its account, and the errors for key, pipe and its own program.
+function Get-ProcessReport {
+    Get-StandInReport try "'$Data\node.key' '\\.\pipe\$Pipe' '$StandIn'" 4
+}
+
+function Test-Names {
+    $errors = Get-StandInReport take $LabPorts.alpha 1
+    Assert-That ($errors -eq '10013 5 5') "taking port, pipe and job gives $errors, not 10013 5 5"
+    'a user can take neither the port nor the name of a pipe or a job'
 }
 
 function Test-Account {
