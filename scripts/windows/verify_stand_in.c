@@ -5,7 +5,8 @@
  *   service             a service that does nothing; the control 200 keeps it busy for a while
  *   try REPORT PATH...  reports its account, the error of opening each path, and a Ctrl+C
  *   take REPORT PORT    reports the errors of taking a UDP port, and names like the daemon's
- *   freeze PID...       suspends these processes
+ *   freeze PID          suspends this process, and its children that run failoverd.exe
+ *   end PID             suspends the same processes, and then kills them
  *   runs PID            exits with 0 if this process runs
  *   hold MARK PATH...   opens the files as a backup does, creates MARK, and ends when MARK is gone
  *   stall MARK WORD...  runs the command; when MARK appears, blocks its output and removes MARK
@@ -19,6 +20,7 @@
 #include <winternl.h>
 
 #include <ntsecapi.h>
+#include <tlhelp32.h>
 
 enum { NAME_BYTES = 257, RECHECK_MS = 50, LINE_BYTES = 4096, CONTROL_BUSY = 200, BUSY_MS = 15000 };
 
@@ -78,7 +80,7 @@ static int take_port(const char *port)
 {
 	const struct sockaddr_in at = {.sin_family = AF_INET,
 	                               .sin_port = htons((u_short)strtoul(port, NULL, 10)),
-	                               .sin_addr.s_addr = inet_addr("127.0.0.9")};
+	                               .sin_addr.S_un.S_un_b = {127, 0, 0, 9}};
 	(void)WSAStartup(MAKEWORD(2, 2), &(WSADATA){0});
 	return bind(socket(AF_INET, SOCK_DGRAM, 0), (const struct sockaddr *)&at, sizeof at) == 0
 	           ? 0
@@ -114,8 +116,13 @@ static int take_names(const char *path, const char *port)
 	return fclose(report) == 0 && WaitForSingleObject(stop, INFINITE) == WAIT_OBJECT_0 ? 0 : 1;
 }
 
-static int freeze(char **pids)
+/* A guard, its worker and its deputy replace each other unless all are suspended first. */
+static int freeze(DWORD pid, BOOL kills)
 {
+	enum { FAMILY_MAX = 64 };
+	HANDLE family[FAMILY_MAX];
+	unsigned count = 0;
+	PROCESSENTRY32W entry = {.dwSize = sizeof entry};
 	typedef LONG(NTAPI * suspend_process)(HANDLE);
 	const suspend_process suspend = (suspend_process)(void (*)(void))GetProcAddress(
 	    GetModuleHandleA("ntdll.dll"), "NtSuspendProcess");
@@ -125,13 +132,19 @@ static int freeze(char **pids)
 	if (OpenProcessToken(GetCurrentProcess(), TOKEN_ADJUST_PRIVILEGES, &token) &&
 	    LookupPrivilegeValueA(NULL, "SeDebugPrivilege", &wanted.Privileges[0].Luid))
 		(void)AdjustTokenPrivileges(token, FALSE, &wanted, 0, NULL, NULL);
-	for (; *pids != NULL; pids++) {
-		HANDLE process =
-		    OpenProcess(PROCESS_SUSPEND_RESUME, FALSE, strtoul(*pids, NULL, 10));
-		if (suspend == NULL || process == NULL || suspend(process) != 0)
-			return 1;
+	HANDLE all = CreateToolhelp32Snapshot(TH32CS_SNAPPROCESS, 0);
+	for (BOOL has = Process32FirstW(all, &entry); has && count < FAMILY_MAX;
+	     has = Process32NextW(all, &entry)) {
+		if ((entry.th32ProcessID != pid && entry.th32ParentProcessID != pid) ||
+		    _wcsicmp(entry.szExeFile, L"failoverd.exe") != 0)
+			continue;
+		family[count] = OpenProcess(PROCESS_SUSPEND_RESUME | PROCESS_TERMINATE, FALSE,
+		                            entry.th32ProcessID);
+		count += suspend != NULL && family[count] != NULL && suspend(family[count]) == 0;
 	}
-	return 0;
+	for (unsigned i = 0; kills && i < count; i++)
+		(void)TerminateProcess(family[i], 1);
+	return count == 0;
 }
 
 static int runs(const char *pid)
@@ -236,8 +249,8 @@ int main(int count, char **words)
 		return try_paths(words[2], words + 3);
 	if (count == 4 && strcmp(words[1], "take") == 0)
 		return take_names(words[2], words[3]);
-	if (count > 2 && strcmp(words[1], "freeze") == 0)
-		return freeze(words + 2);
+	if (count == 3 && (strcmp(words[1], "freeze") == 0 || strcmp(words[1], "end") == 0))
+		return freeze(strtoul(words[2], NULL, 10), words[1][0] == 'e');
 	if (count == 3 && strcmp(words[1], "runs") == 0)
 		return runs(words[2]);
 	if (count > 3 && strcmp(words[1], "hold") == 0)

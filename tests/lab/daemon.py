@@ -8,7 +8,6 @@ of roles or of other members.
 import contextlib
 import json
 import os
-import re
 import signal
 import subprocess
 import time
@@ -18,8 +17,7 @@ from .host import WAIT, LabError, boottime
 
 #: In the environment of every worker.
 WORKER_MARK = b"\0FAILOVERD_GUARD="
-#: The second form is that of Windows.
-DEPUTY_MARK = re.compile(rb"FAILOVERD_DEPUTY_OF=|FAILOVERD_GUARD=[^\0]* deputy")
+DEPUTY_MARK = b"FAILOVERD_DEPUTY_OF="
 #: The longest wait for a daemon to become idle, in seconds. A flooded daemon may never be idle.
 IDLE_WAIT = 1
 
@@ -258,8 +256,23 @@ class Daemon:
             yield f"a guard of {self.name} ended by itself: {losses[-1]}"
 
 
+def has_open(pid, ending):
+    """Whether the process has a descriptor of a file whose path has this ending."""
+    with contextlib.suppress(OSError):  # the process has ended
+        for number in os.listdir(f"/proc/{pid}/fd"):
+            with contextlib.suppress(OSError):  # the descriptor was closed
+                if os.readlink(f"/proc/{pid}/fd/{number}").endswith(ending):
+                    return True
+    return False
+
+
+def is_worker_under_wine(pid):
+    """See tests/windows/stand_ins/habits.c."""
+    return has_open(pid, "/drive_c/lab/worker")
+
+
 def is_deputy(pid):
-    return DEPUTY_MARK.search(read(f"/proc/{pid}/environ")) is not None
+    return DEPUTY_MARK in read(f"/proc/{pid}/environ")
 
 
 def starter_of(worker):

@@ -10,7 +10,7 @@ import threading
 from pathlib import Path
 
 from lab import LabError, paths
-from lab.daemon import Daemon, read, start_of
+from lab.daemon import Daemon, has_open, is_worker_under_wine, read
 from lab.programs import make_once
 
 BUILD = Path(os.environ.get("FAILOVERD_WINDOWS_BUILD", paths.ROOT / "build-windows")).resolve()
@@ -46,15 +46,13 @@ def _make_template():
 
 
 class WindowsDaemon(Daemon):
-    """Wine does not show which process started which: the guard is the older one."""
+    """Wine shows neither which process started which, nor their environments."""
 
     def processes(self):
-        own = sorted(filter(self._is_ours, self.host.pids()), key=start_of)
-        # A worker is created suspended, with one thread. It stays so if its guard is killed at that
-        # moment, and must not pass for the next guard.
-        while len(own) > 2 and b"\nThreads:\t1\n" in read(f"/proc/{own[0]}/status"):
-            del own[0]
-        return (*own, None, None)[:2]
+        own = self._own()
+        workers = list(filter(is_worker_under_wine, own))
+        guards = [pid for pid in own if pid not in workers and has_open(pid, "/run/lock")]
+        return next(iter(guards), None), next(iter(workers), None)
 
     def _await_log(self):
         """A busy thread under wine sleeps in each call to wineserver, so its state says nothing."""

@@ -17,6 +17,10 @@ from pathlib import Path
 
 from service import PATIENCE_S, copy_to_drive, prepare, run
 
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+
+from lab.daemon import is_worker_under_wine, read  # noqa: E402
+
 OTHER_ID, REFUSED_ID, GUARD_ID, UP_ID, RESOURCE_FAILED_ID = 1, 2, 3, 10, 16
 ROLES = """
 [role good]
@@ -69,17 +73,20 @@ def stop(daemon):
     daemon.wait(PATIENCE_S)
 
 
-def kill_worker():
-    """The one process of this wine that was started with all options."""
+def signal_daemon(number, is_for_worker):
+    """Signals the worker of this wine, or else its guard and its deputy."""
     prefix = f"WINEPREFIX={os.environ['WINEPREFIX']}".encode()
-    for process in Path("/proc").glob("[0-9]*"):
-        try:
-            words = (process / "cmdline").read_bytes().split(b"\0")
-            is_ours = prefix in (process / "environ").read_bytes().split(b"\0")
-        except OSError:  # it has ended, or belongs to somebody else
-            continue
-        if is_ours and words[1:3] == [b"run", b"--config"]:
-            os.kill(int(process.name), signal.SIGKILL)
+    for pid in (int(process.name) for process in Path("/proc").glob("[0-9]*")):
+        if (
+            prefix in read(f"/proc/{pid}/environ").split(b"\0")
+            and read(f"/proc/{pid}/cmdline").split(b"\0")[1:2] == [b"run"]
+            and is_worker_under_wine(pid) == is_for_worker
+        ):
+            os.kill(pid, number)
+
+
+def kill_worker():
+    signal_daemon(signal.SIGKILL, is_for_worker=True)
 
 
 def main(program, actor):

@@ -15,7 +15,7 @@ import socket
 import sys
 from pathlib import Path
 
-from event_log import kill_worker, start, stop, wait_until
+from event_log import kill_worker, signal_daemon, start, stop, wait_until
 from service import NOT_RUNNING, copy_to_drive, prepare, run, run_json
 
 PREFIX = Path(os.environ["WINEPREFIX"])
@@ -118,17 +118,17 @@ def is_free(port):
     return False
 
 
-def the_guard_keeps_the_port_while_no_worker_runs(program, guard):
+def the_guard_keeps_the_port_while_no_worker_runs(program):
     config = (DRIVE / "ProgramData/failoverd/failoverd.ini").read_text()
     port = int(re.search(r"port = (\d+)", config)[1])
     joins = read_log().count("joined as incarnation")
-    guard.send_signal(signal.SIGSTOP)
+    signal_daemon(signal.SIGSTOP, is_for_worker=False)
     try:
         kill_worker()
         run(program, "status", expected=NOT_RUNNING)
         assert not is_free(port)
     finally:
-        guard.send_signal(signal.SIGCONT)
+        signal_daemon(signal.SIGCONT, is_for_worker=False)
     wait_until(lambda: read_log().count("joined as incarnation") > joins, LOG)
     assert "in use by another process" not in read_log(), read_log()
 
@@ -196,11 +196,11 @@ def main(program, actor, example):
         f"Z:{Path(actor).resolve()} beacon C:/beats 0 C:/hang",
     )
     try:
-        with role_up(program, "file, registry, beacon", settings + PROBED) as guard:
+        with role_up(program, "file, registry, beacon", settings + PROBED):
             expect_settings(settings, "owner")
             a_service_that_hangs_is_restarted()
             a_service_that_comes_back_without_its_role_is_stopped(program, actor)
-            the_guard_keeps_the_port_while_no_worker_runs(program, guard)
+            the_guard_keeps_the_port_while_no_worker_runs(program)
         expect_settings(settings, "standby")
     finally:
         run("sc", "delete", "probed")

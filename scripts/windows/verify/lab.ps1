@@ -134,15 +134,9 @@ function Stop-LabRole {
     Wait-Until 'app is released' { (Get-Status).roles.claim -eq 'none' }
 }
 
-function Suspend-Daemon($Status) {
-    $null = Invoke-Tool $StandIn 'freeze', $Status.guard.pid, $Status.pid
-}
+function Suspend-Daemon($Status) { $null = Invoke-Tool $StandIn 'freeze', $Status.guard.pid }
 
-# Guard and worker replace each other unless both are frozen first.
-function Stop-Daemon($Status) {
-    Suspend-Daemon $Status
-    $null = Get-ToolResult taskkill.exe '/f', '/pid', $Status.pid, '/pid', $Status.guard.pid
-}
+function Stop-Daemon($Status) { $null = Invoke-Tool $StandIn 'end', $Status.guard.pid }
 
 # The logs are saved under the name of a point that has failed.
 function Stop-LabCluster($FailedPoint) {

@@ -77,7 +77,7 @@ function Test-DaemonRecovery {
         (Get-Status).incarnation -gt $before.incarnation
     } 20
     Wait-Until 'app is up again' { Test-Owner alpha }
-    "it answered $took ms after guard and worker were killed"
+    "it answered $took ms after all its processes were killed"
 }
 
 # Windows queues the restart when the process dies, and the role is gone when it is due.
