@@ -39,7 +39,7 @@ BOOL WINAPI DllMain(HINSTANCE self, DWORD reason, void *unused)
 	scanning_begin();
 	pipe_rights_begin();
 	stalling_begin();
-	recovery_begin();
+	services_begin();
 	network_begin();
 	/* Only the machines of tests/mixed/injection have it. It wraps the stand-ins, too. */
 	LoadLibraryA("C:\\lab\\injector.dll");

@@ -24,7 +24,7 @@ void logons_begin(void);
 void binding_begin(void);
 void scanning_begin(void);
 void stalling_begin(void);
-void recovery_begin(void);
+void services_begin(void);
 void network_begin(void);
 
 /* Room for any SID. */

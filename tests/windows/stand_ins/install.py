@@ -24,7 +24,7 @@ TOOLS = "x86_64-w64-mingw32-"
 BUILTIN = b"Wine builtin DLL"
 #: Each of our programs imports iphlpapi.dll, so that library brings the habits into all of them.
 HABITS = ["habits.c", "imports.c", "tokens.c", "logons.c", "binding.c", "scanning.c", "stalling.c"]
-HABITS += ["recovery.c"]
+HABITS += ["services.c"]
 LIBRARIES = {
     "host": {"iphlpapi": [*HABITS, "host_network.c"]},
     "network": {"iphlpapi": [*HABITS, "iphlpapi.c"], "fwpuclnt": ["fwpuclnt.c"]},
