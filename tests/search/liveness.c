@@ -106,7 +106,9 @@ static void force_if_advised(struct world *world)
 		if (!set_has(running, h))
 			continue;
 		member_view_membership(host->member, clock_show(&host->clock, world->now), &view);
-		if (view.hindrance == HINDRANCE_FORGOTTEN && voters_force(world, h, running, false))
+		if (view.hindrance == HINDRANCE_FORGOTTEN &&
+		    voters_force(world, h, running,
+		                 voters_plan_force(world, h, running).may_share_store))
 			return;
 	}
 }
@@ -118,6 +120,7 @@ static void await_recovery(struct world *world)
 	story_tell(world, NO_MEMBER, "MOVE: everything is repaired");
 	for (bool is_done = false; !is_done && !world->check.violated;) {
 		moves_repair(world);
+		(void)voters_drop_other_clusters(world);
 		force_if_advised(world);
 		is_done = world_run(world, world->now + LEASE);
 		for (uint8_t h = 0; h < world->plan.member_count && is_done; h++) {

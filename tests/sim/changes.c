@@ -240,23 +240,6 @@ static bool rescue(struct run *run)
 	                    voters_plan_force(world, maker, all).may_share_store);
 }
 
-/* Two clusters never merge, so the operator empties the states of all but one, as `status` says. */
-static bool drop_other_clusters(struct run *run)
-{
-	struct world *world = run->world;
-	const uint64_t wanted = voters_newest(world)->succession.cluster_id;
-	bool has_dropped = false;
-	for (uint8_t h = 0; h < world->plan.member_count; h++) {
-		if (!cluster_ids_conflict(wanted, disk_cluster_id(&world->hosts[h].disk)))
-			continue;
-		host_crash(world, h, true, false);
-		disk_lose(world, h, false);
-		host_boot(world, h);
-		has_dropped = true;
-	}
-	return has_dropped;
-}
-
 static void roll_out(struct run *run, uint16_t votes)
 {
 	struct world *world = run->world;
@@ -294,7 +277,7 @@ bool changes_heal(struct run *run)
 	if (world->plan.is_pair && !pair_let_agents_end(run))
 		return false;
 	while (!arrive(run) && !world->check.violated)
-		if (!drop_other_clusters(run) && !rescue(run))
+		if (!voters_drop_other_clusters(world) && !rescue(run))
 			check_violation(world,
 			                "the voters are not those of the file after healing");
 	if (world->check.violated)

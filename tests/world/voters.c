@@ -172,6 +172,21 @@ bool voters_may_lose(const struct world *world, uint8_t h)
 	return true;
 }
 
+bool voters_drop_other_clusters(struct world *world)
+{
+	const uint64_t wanted = voters_newest(world)->succession.cluster_id;
+	bool has_dropped = false;
+	for (uint8_t h = 0; h < world->plan.member_count; h++) {
+		if (!cluster_ids_conflict(wanted, disk_cluster_id(&world->hosts[h].disk)))
+			continue;
+		host_crash(world, h, true, false);
+		disk_lose(world, h, false);
+		host_boot(world, h);
+		has_dropped = true;
+	}
+	return has_dropped;
+}
+
 struct force_plan voters_plan_force(const struct world *world, uint8_t h, uint16_t voters)
 {
 	const struct host *host = &world->hosts[h];

@@ -56,6 +56,10 @@ bool voters_are_outdated(const struct world *world, uint8_t host);
 /* Whether the disk of this host may be lost now: no other is, and it is nowhere the only voter. */
 bool voters_may_lose(const struct world *world, uint8_t host);
 
+/* Two clusters never merge, so the operator empties the states of all but one, as `status` says.
+ * False: there is only one. */
+bool voters_drop_other_clusters(struct world *world);
+
 struct force_plan voters_plan_force(const struct world *world, uint8_t host, uint16_t voters);
 /* Types it on a host that runs; false: nothing came of it. */
 bool voters_force(struct world *world, uint8_t host, uint16_t voters, bool others_are_off);
