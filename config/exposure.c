@@ -14,11 +14,12 @@
 #include "config/option.h"
 #include "config/overlap.h"
 #include "config/probe.h"
+#include "config/replicated.h"
 #include "config/resource_type.h"
 #include "config/role.h"
 #include "config/secret.h"
 
-enum risk { RISK_SECRET, RISK_UNSIGNED, RISK_CONTAINER, RISK_QUIET_STATUS };
+enum risk { RISK_SECRET, RISK_UNSIGNED, RISK_CONTAINER, RISK_QUIET_STATUS, RISK_KERNEL_NFS };
 
 struct exposure {
 	enum section_kind kind;
@@ -160,6 +161,11 @@ static void visit_all(const struct visit *visit)
 	const struct config *config = visit->config;
 	for (uint8_t i = 0; i < config->resource_count; i++)
 		visit_resource(visit, i);
+	for (uint8_t i = 0; i < config->setup.role_count; i++)
+		if (replicated_is_exported_unsafely(config, i))
+			visit->take(visit->context,
+			            &(struct exposure){SECTION_ROLE, i, config->setup.roles[i].name,
+			                               "resources", RISK_KERNEL_NFS});
 	if (config->allows_secret_arguments)
 		return;
 	visit_keys(visit, (struct exposure){SECTION_CLUSTER, 0, "", NULL, RISK_SECRET});
@@ -195,6 +201,12 @@ static void describe(const struct exposure *exposure, struct error *why)
 		                "tsig_key or keytab, or add `allow_unsigned = yes` to %s (for "
 		                "`config add-role`: --dns-key)",
 		                title, title);
+	else if (exposure->risk == RISK_KERNEL_NFS)
+		(void)error_set(why, CODE_DENIED,
+		                "%s: the kernel's NFS server could acknowledge writes that DRBD "
+		                "loses: give the role a vip, and ext4 or XFS, or add "
+		                "`param.accept_kernel_nfs = yes` to its replicated resource",
+		                title);
 	else
 		(void)error_set(why, CODE_DENIED,
 		                "%s has a secret in the arguments of '%s', which every user of the "

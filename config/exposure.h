@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Settings that expose something unless the file accepts that in writing: a secret in the arguments
- * of a command, DNS updates without a signature, and a command that can leave a second copy. They
- * are refused when they are new to a member. A member that has them in use only warns, because its
- * roles must stay up.
+ * of a command, DNS updates without a signature, a command that can leave a second copy, and an NFS
+ * server that can acknowledge lost writes. They are refused when they are new to a member. A member
+ * that has them in use only warns, because its roles must stay up.
  */
 #pragma once
 

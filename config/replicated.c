@@ -87,7 +87,7 @@ static const struct shipped {
     {"directory", "", "checksum, interval, path, port", {"path", ""}},
     {"drbd",
      "root",
-     "disk, filesystem, minor, network, port, rate, snapshots, timeout, tls",
+     "accept_kernel_nfs, disk, filesystem, minor, network, port, rate, snapshots, timeout, tls",
      {"disk", ""}},
     {"mariadb",
      "mysql",
@@ -382,26 +382,29 @@ static bool is_kernel_nfs_server(const struct config_resource *resource)
 	       (agent != NULL && is_listed("exportfs, nfsserver", agent + 1));
 }
 
-/* The kernel's NFS server cannot be killed when the lease expires, and may then acknowledge writes
- * that DRBD has failed. Only an address that expires with the lease keeps those answers from the
- * clients. */
-static bool exports_drbd_without_address(const struct subject *on, struct evidence *evidence)
+/* The driver can shut down only these file systems. */
+static bool names_other_file_system(const struct config_resource *resource, const char *parameter)
 {
-	const struct config *config = on->draft->config;
-	const struct config_role *role = &config->roles[on->a->index];
-	const struct config_resource *server = NULL;
-	if (!is_first(on) || !replicated_is_drbd(config, on->a->index))
+	return !is_listed("auto, ext3, ext4, none, xfs",
+	                  option_find(&resource->parameters, parameter, "auto"));
+}
+
+bool replicated_is_exported_unsafely(const struct config *config, uint8_t index)
+{
+	const struct config_role *role = &config->roles[index];
+	if (!replicated_is_drbd(config, index))
 		return false;
+	const struct config_resource *disk = &config->resources[replicated_of(config, index)];
+	bool has_server = false, has_address = false;
+	bool runs_on = names_other_file_system(disk, "filesystem");
 	for (uint8_t i = 0; i < role->resource_count; i++) {
 		const struct config_resource *resource = &config->resources[role->resources[i]];
-		if (resource->type == RESOURCE_VIP)
-			return false;
-		if (is_kernel_nfs_server(resource))
-			server = resource;
+		has_server |= is_kernel_nfs_server(resource);
+		has_address |= resource->type == RESOURCE_VIP;
+		runs_on |= names_other_file_system(resource, "fstype");
 	}
-	if (server != NULL)
-		evidence_add(evidence, 'x', server->name);
-	return server != NULL;
+	return has_server && (runs_on || !has_address) &&
+	       strcmp(option_find(&disk->parameters, "accept_kernel_nfs", ""), "yes") != 0;
 }
 
 const struct rule replicated_rules[] = {
@@ -469,10 +472,5 @@ const struct rule replicated_rules[] = {
      .keys = {{SECTION_ROLE, "with"}, {SECTION_ROLE, "resources"}},
      .sentence = "{a} cannot run while role '{x}' is on a node whose copy of {b} is not in sync; "
                  "reverse the dependency: set the key 'with' in role '{x}' instead"},
-    {RULE_WARNING, exports_drbd_without_address, .a = IN_ROLE, .b = IN_RESOURCE,
-     .keys = {{SECTION_ROLE, "resources"}},
-     .sentence =
-         "{a}: when the lease expires, the NFS server '{x}' may acknowledge writes that {b} has "
-         "not stored; add a resource of type vip, and let clients use only that address"},
     {.sentence = NULL},
 };

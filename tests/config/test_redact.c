@@ -226,6 +226,11 @@ END_TEST
 
 #define DNS "[resource r]\ntype = dns\nrecord = a.example.org\nserver = "
 #define APP "[resource r]\ntype = process\ncommand = /a"
+#define NFS                                                                                        \
+	APP "\n[resource nfs]\ntype = service\nunit = nfs-server\n[role files]\n"                  \
+	    "nodes = alpha, beta\nresources = disk, nfs"
+#define VIP  ", ip\n[resource ip]\ntype = vip\naddress = 10.0.0.99/24\ninterface = eth0"
+#define DRBD "\n[resource disk]\ntype = replicated\ndriver = drbd\n"
 
 static const struct {
 	const char *sections;
@@ -253,6 +258,10 @@ static const struct {
      "[role web] has a secret in the arguments of 'hook'"},
     {APP "\n[fence beta]\nagent = command\noff = /ipmitool -P x\nis_off = /a\n", 0, false,
      "`allow_secret_arguments = yes` to [cluster]"},
+    {NFS DRBD, 0, false, "`param.accept_kernel_nfs = yes` to its replicated resource"},
+    {NFS DRBD "param.accept_kernel_nfs = yes\n", 0, false, NULL},
+    {NFS VIP DRBD, 0, false, NULL},
+    {NFS VIP DRBD "param.filesystem = btrfs\n", 0, false, "[role files]: the kernel's NFS"},
 };
 
 START_TEST(an_exposure_is_refused_only_when_it_is_new)
