@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # The drivers of replicated resources, and the drop-in that lets them reach their data.
 drivers_directory = get_option('libexecdir') / 'failoverd/drivers'
-install_data('driver.py', 'drbd_netlink.py', install_dir: drivers_directory)
+install_data('driver.py', 'drbd_netlink.py', 'drbd_users.py', install_dir: drivers_directory)
 install_data('drbd', install_dir: drivers_directory, install_mode: 'rwxr-xr-x')
 install_data('postgresql', install_dir: drivers_directory, install_mode: 'rwxr-xr-x')
 install_subdir('postgres', install_dir: drivers_directory, exclude_directories: '__pycache__')

@@ -82,6 +82,23 @@ def test_a_crashed_disk_is_promoted_with_another_uuid(copy, tmp_path, snapshots,
     assert ("set-gi" in calls[: calls.index("primary")]) == is_replaced
 
 
+@pytest.mark.parametrize("connection, is_suspect", [("Connected", True), ("StandAlone", False)])
+def test_a_secondary_that_crashes_while_connected_is_not_reported_as_the_data(
+    copy, tmp_path, connection, is_suspect
+):
+    events = f"""exists resource name:failoverd-data role:Secondary
+        exists device name:failoverd-data disk:UpToDate
+        exists connection name:failoverd-data connection:{connection}"""
+    (tmp_path / "drbdsetup").write_text(f"#!/bin/sh\necho '{events}'")
+    booted = list(copy.command)
+    copy.command[4] = "mount -t tmpfs none /proc; touch /proc/drbd; " + copy.command[4]
+    assert copy.run("status")["id"] == ID
+    copy.command = booted
+    (tmp_path / "drbdsetup").write_text("#!/bin/sh\n")
+    for verb in "status", "start", "stop":
+        assert ("id" not in copy.run(verb)) == is_suspect
+
+
 def test_a_disk_stays_kept_after_a_reboot_and_with_a_later_proof(copy):
     for proof in "no", "yes":
         assert copy.attempt("rebuild", MAY_REWIND=proof) != 0 and " is kept " in copy.output

@@ -168,6 +168,22 @@ DRIVERS = [
         by("redis", "clear_deletes_only_copies_that_could_have_been_rewound"),
     ),
     Mutant(
+        "seal-believed",
+        "drivers/seal.py",
+        "noted != present",
+        "False",
+        "a restored backup of a copy's files is not promoted",
+        by("restores", "a_rebuild_keeps_the_files_of_a_restored_directory"),
+    ),
+    Mutant(
+        "drbd-exposed-believed",
+        "drivers/drbd",
+        "self.expose(record)",
+        "pass",
+        "a replica that has crashed is not promoted",
+        by("drbd_restores", "a_secondary_that_crashes_while_connected_is_not_reported_as_the_data"),
+    ),
+    Mutant(
         "drbd-snapshot-believed",
         "drivers/drbd",
         "return is_older or ",

@@ -28,6 +28,7 @@ PACKAGES = (
     "e2fsprogs",
     "busybox-static",
     "nftables",
+    "nfs-kernel-server",
 )
 #: Seconds. The processor is emulated, and five to fifteen times slower for it.
 PATIENCE = 900
@@ -60,7 +61,8 @@ WantedBy=multi-user.target
 JOURNAL = "[Journal]\nStorage=none\nForwardToConsole=yes\nTTYPath=/dev/hvc0\nReadKMsg=no\n"
 #: Every program that a boot starts costs a good part of a second.
 MASKED = """getty.target systemd-logind.service e2scrub_reap.service timers.target
-    postgresql.service
+    postgresql.service nfs-server.service nfs-client.target nfs-blkmap.service rpcbind.service
+    rpcbind.socket
     systemd-journal-flush.service systemd-update-utmp.service systemd-update-utmp-runlevel.service
     systemd-random-seed.service systemd-binfmt.service proc-sys-fs-binfmt_misc.automount
     dev-hugepages.mount dev-mqueue.mount sys-kernel-debug.mount sys-kernel-tracing.mount

@@ -265,6 +265,35 @@ def test_primary_that_is_cut_off_acknowledges_nothing_and_returns(pair):
     join(alpha, beta)
 
 
+def test_replica_that_has_had_a_disk_error_is_not_promoted(pair):
+    """DRBD lets the primary go on at once, and the replica's disk still says that it is current."""
+    alpha, beta = pair
+    beta.guest.tell_monitor("drive_del virtio1")
+    beta.until("grep -q ds:Diskless /proc/drbd")
+    alpha.writes()
+    beta.must(f"ls /var/lib/drbd/failoverd-{ID}.suspect")
+    beta.must(f"rm /var/lib/drbd/failoverd-{ID}.suspect; sync")  # as if the power had gone first
+    beta.power_cycle()
+    for verb in "status", "start", "stop":
+        facts = beta.run(verb)
+        assert "id" not in facts and "may lack the last writes" in facts["detail"]
+    alpha.run("wait-for")
+    join(beta, alpha)
+    assert beta.run("status")["id"] == ID
+
+
+def test_stopped_role_leaves_one_copy_that_a_power_cut_cannot_make_suspect(pair):
+    alpha, beta = pair
+    alpha.must("fuser -skMm /mnt; while ! umount /mnt; do sleep 0.1; done")
+    alpha.run("demote", REASON="stop")
+    alpha.must("! ls /var/lib/drbd/*.exposed")
+    alpha.run("promote", WAIT_FOR="beta")
+    assert beta.run("follow", PRIMARY="alpha")["state"] == "diverged"
+    alpha.run("wait-for")
+    join(beta, alpha, MAY_REWIND="no")
+    assert "in full" not in beta.output
+
+
 def test_primary_that_was_cut_off_leads_again_without_a_full_copy(pair):
     alpha, beta = pair
     alpha.switch.unplug("alpha")
@@ -316,11 +345,13 @@ def test_split_brain_after_both_lost_power_heals(pair):
     last = alpha.acknowledged()
     for node in pair:
         node.power_cycle()
-    # alpha is promoted, but lost again before it has dropped beta.
+    assert alpha.run("status")["id"] == ID and "id" not in beta.run("status")
+    # alpha is promoted, but lost again before it has dropped beta. An operator vouches for beta.
     alpha.run("start")
     assert alpha.run("promote", WAIT_FOR="beta")["waits-for"] == "beta"
     alpha.until(FROZEN)
     alpha.power_cycle()
+    beta.must("rm /var/lib/drbd/failoverd-*.exposed")
     lead(beta)
     assert beta.stored() >= last
     beta.must("mount /dev/drbd0 /mnt; echo 9999999 >/mnt/blocks; umount /mnt")
@@ -481,3 +512,32 @@ def test_existing_file_system_is_kept(blank):
     assert alpha.stored() == 7
     assert beta.attempt("rebuild", PRIMARY="alpha") != 0 and "wipefs" in beta.output
     beta.must(f"e2fsck -fn {DISK}")
+
+
+def test_nfs_server_of_a_primary_that_is_cut_off_acknowledges_nothing(pair):
+    """The client bypasses the role's address. With these options all blocks of a commit are under
+    way at once, so the frozen requests alone decide."""
+    alpha, beta = pair
+    alpha.must("""
+        fuser -skMm /mnt; while ! umount /mnt; do sleep 0.1; done; : >/run/acknowledged
+        mount -o nobarrier,journal_async_commit,data=writeback /dev/drbd0 /mnt
+        modprobe nfsd; mountpoint -q /proc/fs/nfsd || mount -t nfsd nfsd /proc/fs/nfsd
+        exportfs -o rw,sync,no_root_squash,fsid=0 127.0.0.1:/mnt
+        rpc.mountd -N 3; rpc.nfsd -N 3 2; mount -t nfs4 -o vers=4.0 127.0.0.1:/ /media
+        (for n in $(seq 5000); do mkdir /media/$n || break; echo $n >>/run/acknowledged; done
+         touch /run/ended) >/dev/null 2>&1 &""")
+    try:
+        alpha.writes()
+        alpha.switch.unplug("alpha")
+        last = alpha.freezes()
+        alpha.attempt("demote", REASON="lease-over")
+        alpha.until("rm /run/ended")
+    finally:
+        alpha.guest.run(
+            "set +e; umount -lf /media; exportfs -ua; rpc.nfsd 0; kill $(pidof rpc.mountd)\n"
+            "timeout 60 sh -c 'until umount /mnt; do sleep 0.3; done'"
+        )
+    assert alpha.acknowledged() == last
+    assert alpha.run("demote", REASON="lease-over")["state"] == "stopped"
+    beta.run("promote")
+    beta.must(f"mount /dev/drbd0 /mnt; ls -d /mnt/{last}; umount /mnt")
