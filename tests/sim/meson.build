@@ -77,6 +77,8 @@ foreach name, options : {
   'late-promotion': '--profile replicas --seed 1257',
   # A backup of a stopped primary was put in place between the last status and the promotion.
   'swapped': '--profile replicas --seed 1196',
+  # An owner was heard again during a late stop and then reset itself, which restarts the promise.
+  'reset-after-return': '--stops --seed 1050209',
 }
   test(name, sim, args: options.split(), suite: 'sim', timeout: 600)
 endforeach

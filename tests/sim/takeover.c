@@ -279,7 +279,8 @@ static int64_t passive_wait(const struct world *world, const struct loss *loss, 
 }
 
 /* An owner that is heard while its script still stops keeps the votes until that has ended. One
- * that hears nothing keeps them for one more lease at most. */
+ * that hears nothing keeps them for one more lease at most. If it is back and resets itself, that
+ * is a new loss. */
 static int64_t script_wait(const struct world *world, const struct loss *loss, uint8_t role)
 {
 	const struct host *host = &world->hosts[loss->owner];
@@ -287,6 +288,8 @@ static int64_t script_wait(const struct world *world, const struct loss *loss, u
 	if (world->plan.script_max == 0 || loss->kind == LOSS_POWER ||
 	    (loss->kind != LOSS_DEAF && !is_back))
 		return 0;
+	if (host->reset_at > loss->back_at)
+		return host->reset_at - loss->at;
 	/* One whose end is not known yet has not ended. */
 	const int64_t ends_at = host->presence[role].ends_at;
 	const int64_t end = ends_at == INT64_MAX ? world->now : ends_at;

@@ -64,6 +64,7 @@ struct host {
 	struct host_clock clock;
 	struct disk disk;
 	struct layers layers;
+	int64_t reset_at;      /* when a late stop last made it reset itself; 0: never */
 	bool is_adopting;      /* what is up, and what is not, is still being told to the member */
 	bool is_unkept;        /* layers.kept is of before the step that the process is in */
 	bool is_suspended;     /* the whole machine stands still, and its clock with it */

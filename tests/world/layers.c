@@ -172,6 +172,7 @@ void layers_watchdog_looks(struct world *world, uint8_t h, uint8_t role)
 	story_tell(world, h,
 	           world->plan.watchdog ? "(the watchdog resets the host)" : "(resets itself)");
 	world->check.resets++;
+	host->reset_at = world->now;
 	host_crash(world, h, true, false);
 	world_plan(world, rng_between(&world->rng, 0, layer->limit.ns + 1),
 	           &(struct happening){.kind = HAPPEN_BOOT, .host = h});
