@@ -30,7 +30,6 @@ enum next_step { STAY, LEAVE, SUCCEED };
 struct deputy {
 	struct enforcer enforcer;
 	struct guard_watch *watch;
-	int64_t guard_pid;
 	struct instant overdue_at; /* when to give up on the worker; else INSTANT_NEVER */
 };
 
@@ -122,7 +121,7 @@ static enum next_step judge_succession(struct deputy *deputy, struct instant now
 	const struct shared_memory *memory = deputy->enforcer.memory;
 	const bool has_worker = guard_host_worker_lives(&(struct worker_id){
 	    atomic_load(&memory->worker_pid), atomic_load(&memory->worker_started)});
-	if (atomic_load(&memory->guard_pid) != deputy->guard_pid)
+	if (atomic_load(&memory->guard_pid) != deputy->watch->pid)
 		return LEAVE;
 	if (has_worker)
 		return stop_is_overdue(deputy, now) ? SUCCEED : STAY;
@@ -141,8 +140,7 @@ static enum next_step await_succession(struct deputy *deputy)
 
 bool deputy_run(struct guard_watch *watch, const char *run_dir, const char *state_dir)
 {
-	struct deputy deputy = {
-	    .watch = watch, .guard_pid = guard_watch_pid(watch), .overdue_at = INSTANT_NEVER};
+	struct deputy deputy = {.watch = watch, .overdue_at = INSTANT_NEVER};
 	struct enforcer *enforcer = &deputy.enforcer;
 	char lacking[LACKING_BYTES]; /* the guard has logged the same */
 	struct error error;
@@ -151,7 +149,7 @@ bool deputy_run(struct guard_watch *watch, const char *run_dir, const char *stat
 	if (shared_memory_find(&enforcer->memory, run_dir, &error) == CODE_OK &&
 	    enforcer_open(enforcer, run_dir, state_dir, &error) == CODE_OK) {
 		watch_guard(&deputy);
-		if (!guard_watch_is_managed(watch))
+		if (!watch->is_managed)
 			step = await_succession(&deputy);
 	} else {
 		(void)fprintf(stderr, "failoverd: run: deputy: %s\n", error.text);

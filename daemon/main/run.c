@@ -235,13 +235,13 @@ static bool is_to_clean_up(const struct options *options)
 /* Blocks while this process is a deputy. Returns false if it is to exit. */
 static bool await_turn(const struct options *options, char *const argv[])
 {
-	struct guard_watch *watch = guard_watch_open();
+	struct guard_watch watch;
 
-	if (watch == NULL)
+	if (!guard_watch_open(&watch))
 		return true;
-	if (!deputy_run(watch, options->run_dir, options->state_dir))
+	if (!deputy_run(&watch, options->run_dir, options->state_dir))
 		return false;
-	guard_watch_succeed(watch, argv);
+	guard_watch_succeed(&watch, argv);
 	return true;
 }
 

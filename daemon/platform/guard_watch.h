@@ -4,17 +4,19 @@
  */
 #pragma once
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #include "proto/base/clock.h"
 
-struct guard_watch;
+struct guard_watch {
+	int64_t pid;
+	bool is_managed;     /* a service manager starts the next guard */
+	intptr_t end, timer; /* the system's objects to wait for */
+};
 
-/* Returns NULL if this process is no deputy. Call this once, before guard_channel_open. */
-struct guard_watch *guard_watch_open(void);
-int64_t guard_watch_pid(const struct guard_watch *watch);
-/* Returns whether a service manager starts the next guard. */
-bool guard_watch_is_managed(const struct guard_watch *watch);
+/* Returns false if this process is no deputy. Call this once, before guard_channel_open. */
+bool guard_watch_open(struct guard_watch *watch);
 /* Waits until `until` on the lease clock. Returns false as soon as the guard is dead. */
 bool guard_watch_wait(struct guard_watch *watch, struct instant until);
 void guard_watch_kill(struct guard_watch *watch);

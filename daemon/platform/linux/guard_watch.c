@@ -14,43 +14,26 @@
 #include "daemon/platform/linux/guard_channel.h"
 #include "daemon/platform/linux/procfs.h"
 
-/* How often to look for the guard and at the clock if a descriptor is missing. */
+/* How often to look for the guard and at the clock if the kernel has no pidfd. */
 enum { POLL_MS = 20 };
 
-struct guard_watch {
-	pid_t pid;
-	int end; /* readable when the guard has ended; -1 if the kernel has no pidfd */
-	int timer;
-};
-
-struct guard_watch *guard_watch_open(void)
+bool guard_watch_open(struct guard_watch *watch)
 {
-	static struct guard_watch watch;
-	watch.pid = guard_host_inherit_pid(GUARD_DEPUTY_OF_NAME);
-	if (watch.pid == 0)
-		return NULL;
+	watch->pid = guard_host_inherit_pid(GUARD_DEPUTY_OF_NAME);
+	if (watch->pid == 0)
+		return false;
 	/* The name differs so that `pkill failoverd` and killall(1) leave this process alone. */
 	(void)prctl(PR_SET_NAME, "lease-deputy", 0, 0, 0);
-	watch.end = procfs_open(watch.pid);
-	watch.timer = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC);
-	return &watch;
-}
-
-int64_t guard_watch_pid(const struct guard_watch *watch)
-{
-	return watch->pid;
-}
-
-bool guard_watch_is_managed(const struct guard_watch *watch)
-{
-	(void)watch;
-	return getenv(GUARD_MANAGED_NAME) != NULL;
+	watch->is_managed = getenv(GUARD_MANAGED_NAME) != NULL;
+	watch->end = procfs_open(watch->pid);
+	watch->timer = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC);
+	return true;
 }
 
 bool guard_watch_wait(struct guard_watch *watch, struct instant until)
 {
-	struct pollfd events[] = {{watch->end, POLLIN, 0}, {watch->timer, POLLIN, 0}};
-	guard_host_set_timer(watch->timer, until);
+	struct pollfd events[] = {{(int)watch->end, POLLIN, 0}, {(int)watch->timer, POLLIN, 0}};
+	guard_host_set_timer((int)watch->timer, until);
 	if (getppid() == watch->pid)
 		(void)poll(events, 2, watch->end < 0 || watch->timer < 0 ? POLL_MS : -1);
 	return getppid() == watch->pid;
@@ -59,7 +42,7 @@ bool guard_watch_wait(struct guard_watch *watch, struct instant until)
 void guard_watch_kill(struct guard_watch *watch)
 {
 	if (getppid() == watch->pid)
-		(void)kill(watch->pid, SIGKILL);
+		(void)kill((pid_t)watch->pid, SIGKILL);
 }
 
 /* The exec only replaces the deputy's title, so a failure does no harm. */

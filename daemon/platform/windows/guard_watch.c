@@ -14,32 +14,18 @@
 
 enum { NS_PER_MS = 1000000, WAIT_MAX_MS = 1000, FAILED_PAUSE_MS = 5 };
 
-struct guard_watch {
-	HANDLE guard;
-};
-
-struct guard_watch *guard_watch_open(void)
+bool guard_watch_open(struct guard_watch *watch)
 {
-	static struct guard_watch watch;
 	HANDLE handles[GUARD_HANDLES];
 	if (!guard_channel_is_for(GUARD_FOR_DEPUTY) || !guard_channel_handles(handles))
-		return NULL;
+		return false;
 	for (int i = 0; i < GUARD_HANDLES; i++)
 		if (i != GUARD_PROCESS)
 			CloseHandle(handles[i]);
-	watch.guard = handles[GUARD_PROCESS];
-	return &watch;
-}
-
-int64_t guard_watch_pid(const struct guard_watch *watch)
-{
-	return GetProcessId(watch->guard);
-}
-
-bool guard_watch_is_managed(const struct guard_watch *watch)
-{
-	(void)watch;
-	return GetEnvironmentVariableW(GUARD_MANAGED_NAME, NULL, 0) > 0;
+	watch->pid = GetProcessId(handles[GUARD_PROCESS]);
+	watch->is_managed = GetEnvironmentVariableW(GUARD_MANAGED_NAME, NULL, 0) > 0;
+	watch->end = (intptr_t)handles[GUARD_PROCESS];
+	return true;
 }
 
 bool guard_watch_wait(struct guard_watch *watch, struct instant until)
@@ -48,7 +34,7 @@ bool guard_watch_wait(struct guard_watch *watch, struct instant until)
 	const struct instant end = instant_earlier(until, instant_plus(now, span_ms(WAIT_MAX_MS)));
 	const DWORD ms =
 	    instant_reached(now, end) ? 0 : (DWORD)(instant_since(end, now).ns / NS_PER_MS) + 1;
-	const DWORD result = WaitForSingleObject(watch->guard, ms);
+	const DWORD result = WaitForSingleObject((HANDLE)watch->end, ms);
 	if (result == WAIT_FAILED)
 		Sleep(FAILED_PAUSE_MS);
 	return result != WAIT_OBJECT_0;
@@ -58,7 +44,7 @@ bool guard_watch_wait(struct guard_watch *watch, struct instant until)
  * reused. */
 void guard_watch_kill(struct guard_watch *watch)
 {
-	HANDLE guard = OpenProcess(PROCESS_TERMINATE, FALSE, GetProcessId(watch->guard));
+	HANDLE guard = OpenProcess(PROCESS_TERMINATE, FALSE, (DWORD)watch->pid);
 	if (guard == NULL)
 		return;
 	(void)TerminateProcess(guard, JOB_KILLED);
@@ -69,6 +55,6 @@ void guard_watch_kill(struct guard_watch *watch)
 void guard_watch_succeed(struct guard_watch *watch, char *const argv[])
 {
 	(void)argv;
-	CloseHandle(watch->guard);
+	CloseHandle((HANDLE)watch->end);
 	(void)SetEnvironmentVariableW(GUARD_CHANNEL_NAME, NULL);
 }

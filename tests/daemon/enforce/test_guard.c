@@ -15,6 +15,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "daemon/platform/guard_watch.h"
 #include "daemon/platform/process.h"
 #include "tests/daemon/fixtures/process_fixture.h"
 #include "tests/daemon/fixtures/shared_memory_fixture.h"
@@ -378,7 +379,7 @@ int main(int argc, char *argv[])
 	    a_program_that_refuses_makes_nothing_where_nothing_was,
 	};
 	bool is_managed;
-	if (guard_watch_open() != NULL)
+	if (guard_watch_open(&(struct guard_watch){0}))
 		return 0;
 	struct guard_channel *channel = guard_channel_open(&is_managed);
 	if (channel != NULL)
