@@ -26,8 +26,8 @@ def start_type():
 
 
 def starts_by_hand():
-    run("net", "start", "barred", expected=None)
-    return is_in("RUNNING", "barred")
+    """The state afterwards would not tell, since the daemon stops a stray."""
+    return "successfully" in run("net", "start", "barred", expected=None)
 
 
 def expect_owner(times):
