@@ -288,8 +288,10 @@ static bool reseed_keeps_something(struct step *step, uint8_t r, const struct as
 	const struct copy_status *status = &role->replication.status;
 	if (role->record.in_sync.data == 0)
 		return true;
+	if (status->state == COPY_UNKNOWN || status->state == COPY_UNRESPONSIVE)
+		return false;
 	if (status->data != 0 || status->state == COPY_EMPTY || status->user_data != USER_DATA_NONE)
-		return status->state != COPY_UNKNOWN;
+		return true;
 	give_verdict(step, asked, VERDICT_DATA_EXISTS, REFUSAL_BLANK, step->m->self_id);
 	return false;
 }

@@ -79,6 +79,8 @@ foreach name, options : {
   'swapped': '--profile replicas --seed 1196',
   # An owner was heard again during a late stop and then reset itself, which restarts the promise.
   'reset-after-return': '--stops --seed 1050209',
+  # A loss was accepted just after a status had timed out, so a new installation passed for data.
+  'unresponsive': '--profile user-data --seed 690',
 }
   test(name, sim, args: options.split(), suite: 'sim', timeout: 600)
 endforeach
