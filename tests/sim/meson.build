@@ -81,6 +81,8 @@ foreach name, options : {
   'reset-after-return': '--stops --seed 1050209',
   # A loss was accepted just after a status had timed out, so a new installation passed for data.
   'unresponsive': '--profile user-data --seed 690',
+  # Both nodes were restored from before a force, which only the witness remembered.
+  'witness-forced': '--profile user-data --seed 1113',
 }
   test(name, sim, args: options.split(), suite: 'sim', timeout: 600)
 endforeach

@@ -172,12 +172,24 @@ bool voters_may_lose(const struct world *world, uint8_t h)
 	return true;
 }
 
+/* No node follows a force of which only a witness tells. */
+static bool is_forced_alone(const struct world *world, uint8_t witness)
+{
+	const struct generation_id its = world->hosts[witness].disk.now.succession.id;
+	for (uint8_t h = 0; h < world->plan.member_count; h++)
+		if (world->plan.members[h].is_node &&
+		    world->hosts[h].disk.now.succession.id.force >= its.force)
+			return false;
+	return world->hosts[witness].disk.has;
+}
+
 bool voters_drop_other_clusters(struct world *world)
 {
 	const uint64_t wanted = voters_newest(world)->succession.cluster_id;
 	bool has_dropped = false;
 	for (uint8_t h = 0; h < world->plan.member_count; h++) {
-		if (!cluster_ids_conflict(wanted, disk_cluster_id(&world->hosts[h].disk)))
+		if (!cluster_ids_conflict(wanted, disk_cluster_id(&world->hosts[h].disk)) &&
+		    !is_forced_alone(world, h))
 			continue;
 		host_crash(world, h, true, false);
 		disk_lose(world, h, false);

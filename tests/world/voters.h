@@ -57,7 +57,7 @@ bool voters_are_outdated(const struct world *world, uint8_t host);
 bool voters_may_lose(const struct world *world, uint8_t host);
 
 /* Two clusters never merge, so the operator empties the states of all but one, as `status` says.
- * False: there is only one. */
+ * So it is with a witness whose forced quorum every node has forgotten. False: nothing was done. */
 bool voters_drop_other_clusters(struct world *world);
 
 struct force_plan voters_plan_force(const struct world *world, uint8_t host, uint16_t voters);
