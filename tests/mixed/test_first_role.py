@@ -21,7 +21,7 @@ from windows import ACTOR
 
 HOSTS = ("alpha", "beta", "gamma")
 ADDRESS, SECOND = "10.77.0.100", "10.77.0.101"
-AUTOMATIC, MANUAL = 2, 3
+AUTOMATIC, MANUAL, DISABLED = 2, 3, 4
 
 
 class Site:
@@ -121,8 +121,9 @@ def type_the_manual():
 
 
 def test_only_the_owner_has_service_and_address(site):
-    assert site.owner("Ledger", ADDRESS)
-    assert site.start_types("Ledger") == {MANUAL} and len(site.files()) == 1
+    owner = site.owner("Ledger", ADDRESS)
+    assert site.start_types("Ledger", [owner]) == {MANUAL} and len(site.files()) == 1
+    assert site.start_types("Ledger", set(HOSTS) - {owner}) == {DISABLED}
     again = site.alpha.type(f"failoverd config add-role LEDGER {ADDRESS}")
     succeed(again)
     assert "exists already" in again.text()

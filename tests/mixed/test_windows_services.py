@@ -183,6 +183,18 @@ def test_iis_is_stopped_although_the_worker_hangs(node):
     assert not re.search(r"(pool|site): service killed", node.log("alpha"))
 
 
+def test_the_deputy_has_services_stopped_although_guard_and_worker_hang(node):
+    node.up()
+    frozen = node.alpha.daemon.wait_both()
+    node.alpha.daemon.is_expected_to_end = node.alpha.daemon.program.is_expected_to_end = True
+    for name in "w1", "w2":
+        node.power_off(name)
+    for pid in frozen:
+        os.kill(pid, signal.SIGSTOP)
+    node.wait_log("alpha", "resource sql: service killed", timeout=PATIENCE)
+    node.wait_for(lambda: node.iis() == {"Stopped false"}, "IIS is stopped", PATIENCE)
+
+
 @pytest.mark.parametrize(
     "node", [{**RESOURCES, "sql": {**RESOURCES["sql"], "everywhere": "yes"}}], indirect=True
 )
