@@ -4,7 +4,7 @@ project('failoverd', 'c',
   version: '0.10.0',
   license: 'Apache-2.0',
   meson_version: '>=0.64.0',
-  # The language is C23, which Debian 12's meson and compilers know only by the name c2x.
+  # The language is C23, which Debian 12's meson knows only by the name c2x.
   default_options: ['c_std=c2x', 'warning_level=2', 'buildtype=debugoptimized', 'b_ndebug=false',
     'b_pie=true'],
 )
@@ -20,17 +20,16 @@ if host_machine.system() == 'windows'
   add_project_link_arguments('-static', language: 'c')
 endif
 cc = meson.get_compiler('c')
-# The project is developed with GCC 16. Older compilers are accepted back to those of Debian 12,
-# because a distribution builds its packages, and the Windows program, with its own compilers.
-oldest_compilers = {'gcc': '12', 'clang': '14'}
-oldest_compiler = oldest_compilers.get(cc.get_id(), '0')
-if cc.version().version_compare('<' + oldest_compiler)
-  error('@0@ @1@ is too old: install version @2@ or newer, and name it in CC'.format(
-    cc.get_id(), cc.version(), oldest_compiler))
+oldest_compiler = {'gcc': '16', 'clang': '22'}.get(cc.get_id(), '')
+if oldest_compiler == '' or cc.version().version_compare('<' + oldest_compiler)
+  error('@0@ @1@ cannot build failoverd: install GCC 16 or clang 22, and name it in CC'.format(
+    cc.get_id(), cc.version()))
 endif
 add_project_arguments(cc.get_supported_arguments(
   '-Wpedantic', '-Wconversion', '-Wshadow', '-Wswitch-enum', '-Wmissing-prototypes',
-  '-Wstrict-prototypes', '-Wvla', '-Wformat=2', '-Wundef'),
+  '-Wstrict-prototypes', '-Wvla', '-Wformat=2', '-Wundef',
+  # Unnamed enumerations are this code's integer constants, and clang's -Wconversion minds that.
+  '-Wno-enum-float-conversion'),
   language: 'c')
 
 # What makes a mistake in the daemon harder to use; tests/tidy/hardening.py looks for it in the
@@ -45,7 +44,7 @@ if get_option('b_sanitize') != 'none'
   add_project_arguments('-fno-sanitize-recover=all', language: 'c')
 endif
 hardening = ['-fstack-protector-strong']
-# On Windows gcc cannot compile the first (an internal error), and nothing uses the others.
+# Windows probes the stack by itself, and does not use the other two.
 if host_machine.system() != 'windows'
   hardening += ['-fstack-clash-protection', '-fcf-protection=full', '-mbranch-protection=standard']
 endif
@@ -60,11 +59,8 @@ endif
 
 # The daemon locks its program in memory, and runs it with cold caches.
 small = get_option('optimization') in ['2', '3'] ? ['optimization=s'] : []
-# Smaller yet, for code that mostly waits for the system: not the protocol, nor the libraries.
-smaller = cc.get_supported_arguments(meson.get_external_property('failoverd_size_args', []))
 # With a section for each function, the linker keeps what only commands use out of the daemon.
-sections = host_machine.system() == 'windows' ? [] : ['-ffunction-sections']
-smaller += sections
+sections = ['-ffunction-sections']
 
 root = include_directories('.')
 sodium = dependency('libsodium')

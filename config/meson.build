@@ -51,7 +51,7 @@ config_sources = files(
   'watchdog.c',
   'witness.c',
 )
-config_lib = static_library('config', config_sources, override_options: small, c_args: smaller,
+config_lib = static_library('config', config_sources, override_options: small, c_args: sections,
   include_directories: root, dependencies: [proto, inih, sodium])
 config = declare_dependency(link_with: config_lib, include_directories: root,
   dependencies: [proto, inih, sodium])

@@ -270,11 +270,11 @@ command_sources = files(
 daemon_lib = static_library('daemon',
   running_sources, platform_sources, resource_sources, fence_sources,
   resource_program_sources, optional_sources,
-  c_pch: platform_headers, override_options: small, c_args: smaller,
+  c_pch: platform_headers, override_options: small, c_args: sections,
   include_directories: root, dependencies: [config, uv, sodium, cjson, platform_dependencies])
 daemon_dependencies = [config, uv, sodium, cjson, platform_dependencies]
 tools_lib = static_library('tools', command_sources, tools_sources,
-  override_options: small, c_args: smaller,
+  override_options: small, c_args: sections,
   include_directories: root, dependencies: daemon_dependencies)
 daemon = declare_dependency(link_with: [tools_lib, daemon_lib], include_directories: root,
   dependencies: daemon_dependencies)
@@ -283,7 +283,7 @@ daemon = declare_dependency(link_with: [tools_lib, daemon_lib], include_director
 # that is run, and the daemon locks what is mapped. The linker drops what a program does not use.
 linking = {
   'link_whole': [proto_lib, config_lib, daemon_lib],
-  'link_args': meson.get_external_property('failoverd_link_args', ['-Wl,--gc-sections']),
+  'link_args': ['-Wl,--gc-sections'],
   'include_directories': root, 'dependencies': daemon_dependencies,
   'install': true, 'install_dir': get_option('sbindir'),
 }

@@ -20,7 +20,7 @@ foreach name, sources : libraries
   visibility = sources.contains('preload/reach.c') ? 'hidden' : 'default'
   if get_option('static')
     custom_target(input: sources, output: name + '.so',
-      command: [cc.cmd_array(), '-std=c2x', '-D_GNU_SOURCE', '-O2', '-s', '-fPIC', '-shared',
+      command: [cc.cmd_array(), '-std=c23', '-D_GNU_SOURCE', '-O2', '-s', '-fPIC', '-shared',
         '-fvisibility=' + visibility, '-Wl,-z,relro,-z,now', hardening[0], '@INPUT@',
         '-o', '@OUTPUT@'],
       depend_files: ['shim/shim.h', 'preload/mariadb.h', 'preload/reach.h'],

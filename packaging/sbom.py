@@ -47,7 +47,8 @@ LICENSES = {
 #: Packages of libraries that the program loads when it needs them, by the file it asks for. Others
 #: that it can do without, such as libcurl, are not listed.
 LOADED = {b"libsystemd.so.0": "libsystemd0"}
-#: What the compiler adds to every program for Windows.
+#: What clang adds to every program for Windows, from the directories of this compiler.
+MINGW_GCC = "x86_64-w64-mingw32-gcc"
 MINGW_ARCHIVES = ("libgcc.a", "libmingw32.a", "libmingwex.a")
 SUBPROJECTS = Path(__file__).resolve().parents[1] / "subprojects"
 FIELDS = "${Package}\t${Version}\t${source:Package}\t${source:Version}\t${Architecture}\n"
@@ -99,10 +100,9 @@ def archives(inputs):
 def archives_for_windows(build, target):
     """The same. The DLLs that it uses are all part of Windows, and are not listed."""
     command = output("ninja", "-C", build, "-t", "commands", "-s", target)
-    compiler = re.search(r"\S*-mingw32-gcc\S*", command)[0]
     return (
         {
-            os.path.realpath(output(compiler, f"-print-file-name={name}").strip())
+            os.path.realpath(output(MINGW_GCC, f"-print-file-name={name}").strip())
             for name in MINGW_ARCHIVES
         },
         subprojects(command),

@@ -8,8 +8,8 @@ Summary:        Failover daemon for small clusters
 License:        Apache-2.0
 Source0:        %{name}-%{version}.tar.gz
 
-BuildRequires:  gcc
-BuildRequires:  clang
+BuildRequires:  gcc >= 16
+BuildRequires:  clang >= 22
 BuildRequires:  lowdown
 BuildRequires:  meson >= 0.64
 BuildRequires:  python3

@@ -124,7 +124,7 @@ install_for() {
 # --- meson
 
 # The least debug information (-g1) names the lines of a backtrace, and saves a fifth of the time.
-build_native() { CC=gcc build build -Ddebug=false -Dc_args=-g1; }
+build_native() { build_here build -Ddebug=false -Dc_args=-g1; }
 
 run_suite() { meson_part build "$set" --suite "${suite_of[$part]}" "$@"; }
 
@@ -176,11 +176,11 @@ build_sanitized() {
 	local -a targets=()
 	[ "$set" != ci ] || targets=(meson-test-prereq tests/lab/tools/flood
 		daemon/tools/web/failoverd-web) # not the fuzzers
-	if ! command -v clang >/dev/null; then
-		skip "clang is not installed"
+	if ! command -v clang-22 >/dev/null; then
+		skip "clang-22 is not installed"
 		return 1
 	fi
-	CC=clang CC_LD=lld build build-sanitized -Doptimization=0 -Ddebug=false -Dc_args=-g1 \
+	CC=clang-22 CC_LD=lld build build-sanitized -Doptimization=0 -Ddebug=false -Dc_args=-g1 \
 		-Db_sanitize=address,undefined -Db_lundef=false -Dfuzzers=true 2>>"$log" && return
 	fail
 	return 1

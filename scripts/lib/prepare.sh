@@ -6,14 +6,16 @@
 packages_build=(gcc libc6-dev meson ninja-build pkg-config libuv1-dev libsodium-dev libinih-dev
 	libmnl-dev libcjson-dev libsystemd-dev libcurl4-openssl-dev libssl-dev libmicrohttpd-dev
 	lowdown check)
-packages_gate=(clang libbpf-dev) # optional for the program; whatever is built here has the gate
+packages_gate=(clang-22 libbpf-dev) # optional for the program; whatever is built here has the gate
 packages_lab=(python3 python3-jsonschema iproute2 nftables procps)
 packages_runners=(python3-pytest python3-pytest-xdist mandoc binutils git)
 # The agent for file systems wants kmod, which its package does not depend on.
 packages_test_ci=(strace tmux haproxy resource-agents kmod curl openssl bind9 bind9-dnsutils)
 packages_test=("${packages_test_ci[@]}" openipmi ipmitool fish zsh
 	dnsmasq-base krb5-kdc krb5-admin-server prometheus etcd-server etcd-client)
-packages_windows=(gcc-mingw-w64-x86-64 dpkg-dev wixl msitools lowdown osslsigncode openssl)
+# clang compiles for Windows, with the headers and libraries that come with this GCC.
+packages_windows=(clang-22 gcc-mingw-w64-x86-64 dpkg-dev wixl msitools lowdown osslsigncode
+	openssl)
 # Programs for Windows run where the processor is theirs.
 [ "$(uname -m)" != x86_64 ] || packages_windows+=(wine wine64)
 # With packages_build and packages_gate, these satisfy Build-Depends in packaging/debian/control.
@@ -100,14 +102,7 @@ need_packages() {
 	install_packages "${missing[@]}" || die "apt-get could not install: ${missing[*]}"
 }
 
-# The runtime of clang's sanitizers and fuzzer has the version in its name.
-need_sanitizers() {
-	local version
-	version=$(clang -dumpversion 2>/dev/null | cut -d. -f1)
-	[ -n "$version" ] || return 0
-	need_packages lld
-	need_if_offered "libclang-rt-$version-dev"
-}
+need_sanitizers() { need_packages lld-22 libclang-rt-22-dev; }
 
 # The agent for IPMI has a package of its own in newer systems.
 need_fence_agent() {
@@ -171,9 +166,12 @@ need_newer_mariadb() {
 	"$root/scripts/fetch-mariadb" "$prefix" || die "MariaDB could not be fetched from Debian 13"
 }
 
+# build_here DIRECTORY OPTION...: builds for this host, with GCC 16 if that is installed.
+build_here() { CC=$("$root/scripts/compiler") build "$@"; }
+
 # What meson takes where it is there. A build directory remembers what it was configured with.
 optional_dependencies() {
-	printf 'clang %s\n' "$(command -v clang)"
+	printf 'clang %s\n' "$(command -v clang-22)"
 	printf 'lowdown %s\n' "$(command -v lowdown)"
 	printf 'libbpf %s\n' "$(pkg-config --modversion libbpf 2>/dev/null)"
 	printf 'libcurl %s\n' "$(pkg-config --modversion libcurl 2>/dev/null)"

@@ -7,7 +7,7 @@ executable('fuzz_seeds', 'seeds.c', include_directories: root, link_with: proto_
 
 if get_option('fuzzers')
   if cc.get_id() != 'clang'
-    error('-Dfuzzers=true needs clang: CC=clang meson setup ...')
+    error('-Dfuzzers=true needs clang: CC=clang-22 meson setup ...')
   endif
   fuzz_dependencies = [cjson, inih, mnl, sodium, uv]
   sanitized = ['-fsanitize=fuzzer-no-link,address,undefined', '-fno-sanitize-recover=all',

@@ -488,7 +488,8 @@ void entry_pack(struct codec *codec, struct entry_history *history, struct entry
 		memset(entry, 0, sizeof *entry);
 	/* Most entries are steps, so the kind of event is in the same byte. */
 	uint8_t code =
-	    (uint8_t)(entry->kind == ENTRY_STEP ? ENTRY_STEP + entry->event.kind : entry->kind);
+	    (uint8_t)(entry->kind == ENTRY_STEP ? ENTRY_STEP + (unsigned)entry->event.kind
+	                                        : entry->kind);
 
 	code = (uint8_t)(code + (entry->has_effects ? WITH_EFFECTS : 0));
 	pack_byte(codec, &code);

@@ -86,9 +86,9 @@ else
     includes: true)
 endif
 gate_bpf = dependency('libbpf', version: '>=1.0', required: get_option('gate'))
-gate_clang = find_program('clang', required: get_option('gate'))
+gate_clang = find_program('clang-22', 'clang', version: '>=22', required: get_option('gate'))
 gate_flags = ['-target', host_machine.endian() == 'big' ? 'bpfeb' : 'bpfel', '-ffreestanding',
-  '-std=gnu2x', '-O2', '-g', '-fdebug-compilation-dir=.', '-Wall', '-Wextra', '-I',
+  '-std=gnu23', '-O2', '-g', '-fdebug-compilation-dir=.', '-Wall', '-Wextra', '-I',
   meson.project_source_root(), '-ffile-prefix-map=' + meson.project_source_root() + '=.',
   '-idirafter', '/usr/include' / host_machine.cpu_family() + '-linux-gnu']
 gate_is_possible = gate_bpf.found() and gate_clang.found() and cc.sizeof('void *') == 8

@@ -478,7 +478,7 @@ enum code services_plan(const char *name,
 
 /* The registry is read in its 64-bit view, in which the 32-bit view appears as another key. */
 
-static const char HIVE[] = "HKLM\\";
+enum { HIVE_LENGTH = sizeof "HKLM\\" - 1 };
 
 bool platform_has_registry(void)
 {
@@ -503,7 +503,7 @@ enum code platform_registry_read(const char *path, uint8_t *bytes, size_t size, 
 	DWORD type = 0, used = (DWORD)(size - sizeof type);
 
 	*length = 0;
-	if (!text_to_wide(path + sizeof HIVE - 1, key, TEXT_PATH_UNITS))
+	if (!text_to_wide(path + HIVE_LENGTH, key, TEXT_PATH_UNITS))
 		return error_set(error, CODE_INVALID, "%s: not UTF-8", path);
 	wchar_t *name = wcsrchr(key, L'\\');
 	*name++ = L'\0';

@@ -50,6 +50,7 @@ libuv = static_library('uv',
   'src/win/winsock.c',
   include_directories: [headers, include_directories('src')],
   c_args: ['-D_WIN32_WINNT=0x0A00', '-DWIN32_LEAN_AND_MEAN', '-D_CRT_DECLARE_NONSTDC_NAMES=0',
-    '-fno-strict-aliasing', '-Dabort=uv__abort_with_cause'])
+    '-fno-strict-aliasing', '-Dabort=uv__abort_with_cause',
+    '-Wno-implicit-function-declaration']) # not every file that calls abort declares it
 libuv_dep = declare_dependency(link_with: libuv, include_directories: headers,
   dependencies: libraries)

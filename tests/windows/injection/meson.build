@@ -2,8 +2,8 @@
 # Makes calls of Windows fail: see README.md.
 functions_py = files('functions.py')
 test('functions', python, suite: 'unit', args: [functions_py, 'check',
-  find_program('objdump').full_path().replace('objdump', 'nm'), cc.cmd_array()[-1], daemon_lib,
-  tools_lib])
+  find_program('objdump').full_path().replace('objdump', 'nm'),
+  find_program('x86_64-w64-mingw32-gcc', native: true).full_path(), daemon_lib, tools_lib])
 
 injector = static_library('injection', 'injector.c', include_directories: root,
   sources: custom_target(output: 'functions.inc', input: 'functions.ini', capture: true,
