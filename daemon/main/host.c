@@ -151,7 +151,8 @@ static enum code read_config(struct host *host, const struct options *options,
 		if (code == CODE_OK && viewpoint != AS_OUTSIDER) {
 			local_apply(&host->config);
 			inherited_read_heirs(options->state_dir, &host->heirs);
-			account_fill(&host->config, options->daemon, &host->heirs, &host->findings);
+			code = account_fill(&host->config, options->daemon, &host->heirs,
+			                    &host->findings);
 		}
 		if (code != CODE_OK || !options->only_errors)
 			print_findings(&host->findings, path);

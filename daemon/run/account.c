@@ -96,6 +96,54 @@ static uint8_t first_role_of(const struct config *config, uint8_t resource)
 	return ACCOUNT_NO_ROLE;
 }
 
+/* --- who shares the common account */
+
+static bool runs_as_common(const struct config_resource *resource)
+{
+	return is_common(resource->user) && resource->start.word_count > 0 &&
+	       strcmp(resource->start.words, COMMAND_SELF) != 0;
+}
+
+/* Returns the roles that list the resource, a bit each. */
+static uint64_t roles_of(const struct config *config, const struct config_resource *resource)
+{
+	uint64_t roles = 0;
+	for (uint8_t r = 0; resource != NULL && r < config->setup.role_count; r++)
+		for (uint8_t i = 0; i < config->roles[r].resource_count; i++)
+			if (strcmp(config->resources[config->roles[r].resources[i]].name,
+			           resource->name) == 0)
+				roles |= UINT64_C(1) << r;
+	return roles;
+}
+
+static bool probes_as_common(const struct config *config, uint8_t index)
+{
+	const char *user = account_of_probe(&config->resources[index]);
+	return has_probe(config, index, PROBE_EXEC) && (user[0] == '\0' || is_common(user));
+}
+
+static bool notifies_as_common(const struct config *config)
+{
+	return account_has_commands(config) && is_common(config->notify_user);
+}
+
+/* Returns the name of a resource or match outside `roles` that has a program of the common account,
+ * or NULL. */
+static const char *find_outsider(const struct config *config, uint64_t roles)
+{
+	for (uint8_t i = 0; i < config->resource_count; i++)
+		if ((runs_as_common(&config->resources[i]) || probes_as_common(config, i)) &&
+		    (roles_of(config, &config->resources[i]) & roles) == 0)
+			return config->resources[i].name;
+	for (uint8_t i = 0; i < config->match_count; i++) {
+		const struct config_match *match = &config->matches[i];
+		if ((match->command.word_count > 0 || match->version[0] != '\0') &&
+		    is_common(match->user) && (roles >> match->role & 1) == 0)
+			return match->name;
+	}
+	return NULL;
+}
+
 /* --- filling in the defaults */
 
 struct filling {
@@ -156,15 +204,52 @@ static void fill_resource(const struct filling *filling, struct config *config, 
 		                            "probe_user"});
 }
 
-void account_fill(struct config *config, int64_t daemon, struct account_heirs *heirs,
-                  struct findings *findings)
+/* Where roles have no accounts of their own, two roles share the common account only on request.
+ * Returns false if that refuses a resource whose `user` was filled in. */
+static bool may_share(const struct filling *filling, uint8_t index)
+{
+	const struct config *config = filling->config;
+	const struct config_resource *resource = &config->resources[index];
+	const uint8_t role = first_role_of(config, index);
+	if (ROLE_ACCOUNTS_EXIST || role == ACCOUNT_NO_ROLE || !runs_as_common(resource))
+		return true;
+	const struct account_label own = account_of_role(&config->setup.roles[role]);
+	const bool inherits = is_heir(filling->heirs, name_id(own.text));
+	const char *other = find_outsider(config, roles_of(config, resource));
+	if (other == NULL || filling->findings == NULL)
+		return true;
+	(inherits ? findings_warning : findings_error)(
+	    filling->findings, 0,
+	    "[resource %s] shares the account %s with %s of another role, so each can read the "
+	    "other's files and end its programs: add `user = NAME` with an account of its own, "
+	    "such as LocalService, or accept that with `user = %s`",
+	    resource->name, resource->user, other, resource->user);
+	return inherits;
+}
+
+static enum code fill_resources(const struct filling *filling, struct config *config)
+{
+	bool is_default[CONFIG_RESOURCES_MAX];
+	enum code code = CODE_OK;
+	for (uint8_t i = 0; i < config->resource_count; i++) {
+		is_default[i] = config->resources[i].user[0] == '\0';
+		fill_resource(filling, config, i);
+	}
+	for (uint8_t i = 0; i < config->resource_count; i++)
+		if (is_default[i] && !may_share(filling, i))
+			code = CODE_INVALID;
+	return code;
+}
+
+enum code account_fill(struct config *config, int64_t daemon, struct account_heirs *heirs,
+                       struct findings *findings)
 {
 	const struct filling filling = {config, heirs, findings}, unused = {.config = config};
 	const enum code may_switch = can_switch_users(daemon);
 	if (may_switch == CODE_UNSUPPORTED)
 		forget_roots(config);
 	if (may_switch != CODE_OK)
-		return;
+		return CODE_OK;
 	fill(account_has_commands(config) ? &filling : &unused,
 	     (struct slot){config->notify_user, ACCOUNT_NO_ROLE, "cluster", "", "notify_user"});
 	for (uint8_t i = 0; i < config->setup.member_count; i++)
@@ -182,8 +267,7 @@ void account_fill(struct config *config, int64_t daemon, struct account_heirs *h
 		fill(runs ? &filling : &unused,
 		     (struct slot){match->user, match->role, "match ", match->name, "user"});
 	}
-	for (uint8_t i = 0; i < config->resource_count; i++)
-		fill_resource(&filling, config, i);
+	return fill_resources(&filling, config);
 }
 
 const char *account_common(void)
@@ -237,54 +321,6 @@ bool account_can_run(const struct account *account)
 const struct user *account_user(const struct account *account)
 {
 	return account->is_other ? &account->user : NULL;
-}
-
-/* --- who shares the common account */
-
-static bool runs_as_common(const struct config_resource *resource)
-{
-	return is_common(resource->user) && resource->start.word_count > 0 &&
-	       strcmp(resource->start.words, COMMAND_SELF) != 0;
-}
-
-/* Returns the roles that list the resource, a bit each. */
-static uint64_t roles_of(const struct config *config, const struct config_resource *resource)
-{
-	uint64_t roles = 0;
-	for (uint8_t r = 0; resource != NULL && r < config->setup.role_count; r++)
-		for (uint8_t i = 0; i < config->roles[r].resource_count; i++)
-			if (strcmp(config->resources[config->roles[r].resources[i]].name,
-			           resource->name) == 0)
-				roles |= UINT64_C(1) << r;
-	return roles;
-}
-
-static bool probes_as_common(const struct config *config, uint8_t index)
-{
-	const char *user = account_of_probe(&config->resources[index]);
-	return has_probe(config, index, PROBE_EXEC) && (user[0] == '\0' || is_common(user));
-}
-
-static bool notifies_as_common(const struct config *config)
-{
-	return account_has_commands(config) && is_common(config->notify_user);
-}
-
-/* Returns the name of a resource or match outside `roles` that has a program of the common account,
- * or NULL. */
-static const char *find_outsider(const struct config *config, uint64_t roles)
-{
-	for (uint8_t i = 0; i < config->resource_count; i++)
-		if ((runs_as_common(&config->resources[i]) || probes_as_common(config, i)) &&
-		    (roles_of(config, &config->resources[i]) & roles) == 0)
-			return config->resources[i].name;
-	for (uint8_t i = 0; i < config->match_count; i++) {
-		const struct config_match *match = &config->matches[i];
-		if ((match->command.word_count > 0 || match->version[0] != '\0') &&
-		    is_common(match->user) && (roles >> match->role & 1) == 0)
-			return match->name;
-	}
-	return NULL;
 }
 
 enum code account_check_secrets(const struct config *config, const struct config_resource *resource,

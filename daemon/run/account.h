@@ -23,9 +23,10 @@ struct account_heirs {
  * the role (platform/role_account.h), or the common account for `heirs`, each with a warning in
  * `findings`. Both may be NULL. If the process `daemon` that will run the commands may not run
  * programs as other users, no account is filled in and the commands run as that process's user; 0
- * means this process. */
-void account_fill(struct config *config, int64_t daemon, struct account_heirs *heirs,
-                  struct findings *findings);
+ * means this process. Fails, with an error in `findings`, only if that is given and two roles would
+ * share the common account unasked. */
+enum code account_fill(struct config *config, int64_t daemon, struct account_heirs *heirs,
+                       struct findings *findings);
 
 /* Returns whether the configuration has a notification or a hook. */
 bool account_has_commands(const struct config *config);

@@ -16,7 +16,6 @@
 #include "daemon/io/run_file.h"
 #include "daemon/platform/dns_client.h"
 #include "daemon/platform/files.h"
-#include "daemon/platform/role_account.h"
 #include "daemon/state/applied.h"
 
 static const char NAME[] = "inherited", HEIRS[] = "heirs";
@@ -119,7 +118,7 @@ void inherited_read_heirs(const char *state_dir, struct account_heirs *heirs)
 void inherited_record_heirs(const char *state_dir, const struct account_heirs *heirs)
 {
 	char path[FILE_PATH_BYTES];
-	if (!ROLE_ACCOUNTS_EXIST || file_path(path, state_dir, HEIRS, NULL) != CODE_OK)
+	if (file_path(path, state_dir, HEIRS, NULL) != CODE_OK)
 		return;
 	if (is_unused(state_dir) && is_absent(state_dir, HEIRS))
 		(void)file_replace(path, (const uint8_t *)heirs->ids, sizeof heirs->ids, NULL);

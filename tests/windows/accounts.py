@@ -151,6 +151,19 @@ def a_console_does_not_miss_what_only_the_service_can_do(program):
     )
 
 
+def two_roles_share_the_account_only_on_request(program):
+    def configure(user):
+        sections = SHARED.format(who="C:/who/actor.exe who C:/who") + user
+        return prepare(program, sections + sections.replace("app", "b").replace("shared", "other"))
+
+    refusal = f"[resource shared] shares the account {COMMON} with other of another role"
+    configure("")
+    said = run(program, "run", expected=None)
+    assert refusal in said and "nothing was started" in said, said
+    configure(f"user = {COMMON}\n")
+    assert "shares the account" not in run(program, "check", expected=None)
+
+
 def main(program, actor):
     os.environ["OF_THE_DAEMON"] = "1"
     shutil.rmtree(WHO, ignore_errors=True)
@@ -185,6 +198,7 @@ def main(program, actor):
             for directory in "state", "run":
                 shutil.rmtree(place / directory, ignore_errors=True)
     run("sc", "delete", "unprovided")
+    two_roles_share_the_account_only_on_request(program)
     a_console_does_not_miss_what_only_the_service_can_do(program)
 
 
