@@ -17,7 +17,8 @@ if host_machine.system() == 'windows'
     '-D__USE_MINGW_ANSI_STDIO=1', '-D__printf__=__gnu_printf__', language: 'c')
   # assert() is not known to end the program there.
   add_project_arguments('-Wno-array-bounds', language: 'c')
-  add_project_link_arguments('-static', language: 'c')
+  # Meson passes -pie, which means nothing there.
+  add_project_link_arguments('-static', '-Wno-unused-command-line-argument', language: 'c')
 endif
 cc = meson.get_compiler('c')
 oldest_compiler = {'gcc': '16', 'clang': '22'}.get(cc.get_id(), '')

@@ -10,10 +10,11 @@ add_test_setup('all')
 
 # Each program made with Check begins with suite_run. The tests' own code is not optimized, because
 # the optimizer would spend more time on Check's macros than the tests take to run.
-check = declare_dependency(dependencies: dependency('check'), link_args: '-Wl,--wrap=_mark_point',
+libcheck = dependency('check', include_type: 'system')
+check = declare_dependency(dependencies: libcheck, link_args: '-Wl,--wrap=_mark_point',
   compile_args: ['-O0', '-U_FORTIFY_SOURCE'],
   link_with: static_library('suite', 'suite.c', host_machine.system() / 'disarm.c',
-    include_directories: root, dependencies: dependency('check')))
+    include_directories: root, dependencies: libcheck))
 
 # For tests of what only computes. Check forks a process for each test, which with sanitizers costs
 # more than most tests: each looks for leaks at its end.

@@ -45,10 +45,15 @@ END_TEST
 
 START_TEST(a_measured_duration_is_rounded_up_for_messages)
 {
-	ck_assert_str_eq(span_string_rounded((struct span){30659977700}).text, "31s");
-	ck_assert_str_eq(span_string_rounded((struct span){1500000001}).text, "1501ms");
-	ck_assert_str_eq(span_string_rounded((struct span){1}).text, "1ms");
-	ck_assert_str_eq(span_string_rounded(span_ms(120 * 1000)).text, "2m");
+	const struct {
+		int64_t ns;
+		const char *text;
+	} cases[] = {
+	    {30659977700, "31s"}, {1500000001, "1501ms"}, {1, "1ms"}, {120000000000, "2m"}};
+	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+		auto rounded = span_string_rounded((struct span){cases[i].ns});
+		ck_assert_str_eq(rounded.text, cases[i].text);
+	}
 }
 END_TEST
 
@@ -379,7 +384,8 @@ START_TEST(excerpt_ends_before_a_character_and_not_in_it)
 	ck_assert_uint_eq(strlen(excerpt.text), 63);
 	ck_assert_str_eq(excerpt.text + 60, "...");
 	text[63] = '\0';
-	ck_assert_str_eq(excerpt_of(text).text, text);
+	auto whole = excerpt_of(text);
+	ck_assert_str_eq(whole.text, text);
 }
 END_TEST
 

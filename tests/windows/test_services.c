@@ -263,7 +263,7 @@ START_TEST(a_name_in_global_keeps_no_service_out_of_its_job)
 	ck_assert_ptr_nonnull(event);
 	until_empty(UNIT);
 	order(manager, ORDER_START);
-	ck_assert_str_eq(look(manager).warning, "");
+	ck_assert_int_eq(look(manager).warning[0], '\0');
 	ck_assert(!service_group_is_empty(UNIT));
 	order(manager, ORDER_STOP);
 	until_empty(UNIT);
