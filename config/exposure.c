@@ -19,7 +19,7 @@
 #include "config/role.h"
 #include "config/secret.h"
 
-enum risk { RISK_SECRET, RISK_UNSIGNED, RISK_CONTAINER, RISK_QUIET_STATUS, RISK_KERNEL_NFS };
+enum risk { RISK_SECRET, RISK_UNSIGNED, RISK_CONTAINER, RISK_QUIET_STATUS, RISK_KERNEL_SERVER };
 
 struct exposure {
 	enum section_kind kind;
@@ -165,7 +165,7 @@ static void visit_all(const struct visit *visit)
 		if (replicated_is_exported_unsafely(config, i))
 			visit->take(visit->context,
 			            &(struct exposure){SECTION_ROLE, i, config->setup.roles[i].name,
-			                               "resources", RISK_KERNEL_NFS});
+			                               "resources", RISK_KERNEL_SERVER});
 	if (config->allows_secret_arguments)
 		return;
 	visit_keys(visit, (struct exposure){SECTION_CLUSTER, 0, "", NULL, RISK_SECRET});
@@ -201,11 +201,11 @@ static void describe(const struct exposure *exposure, struct error *why)
 		                "tsig_key or keytab, or add `allow_unsigned = yes` to %s (for "
 		                "`config add-role`: --dns-key)",
 		                title, title);
-	else if (exposure->risk == RISK_KERNEL_NFS)
+	else if (exposure->risk == RISK_KERNEL_SERVER)
 		(void)error_set(why, CODE_DENIED,
-		                "%s: the kernel's NFS server could acknowledge writes that DRBD "
-		                "loses: give the role a vip, and ext4 or XFS, or add "
-		                "`param.accept_kernel_nfs = yes` to its replicated resource",
+		                "%s: a server in the kernel could acknowledge writes that DRBD "
+		                "loses: export ext4 or XFS by NFS with a vip, or add "
+		                "`param.accept_kernel_server = yes` to its replicated resource",
 		                title);
 	else
 		(void)error_set(why, CODE_DENIED,

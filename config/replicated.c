@@ -87,7 +87,7 @@ static const struct shipped {
     {"directory", "", "checksum, interval, path, port", {"path", ""}},
     {"drbd",
      "root",
-     "accept_kernel_nfs, disk, filesystem, minor, network, port, rate, snapshots, timeout, tls",
+     "accept_kernel_server, disk, filesystem, minor, network, port, rate, snapshots, timeout, tls",
      {"disk", ""}},
     {"mariadb",
      "mysql",
@@ -382,6 +382,15 @@ static bool is_kernel_nfs_server(const struct config_resource *resource)
 	       (agent != NULL && is_listed("exportfs, nfsserver", agent + 1));
 }
 
+/* These export a block device, so the driver has no file system to shut down. */
+static bool is_kernel_target(const struct config_resource *resource)
+{
+	const char *agent = strrchr(resource->agent, ':');
+	return is_listed("rtslib-fb-targetctl.service, target.service, nvmet.service",
+	                 resource->unit) ||
+	       (agent != NULL && is_listed("iSCSILogicalUnit, nvmet-namespace", agent + 1));
+}
+
 /* The driver can shut down only these file systems. */
 static bool names_other_file_system(const struct config_resource *resource, const char *parameter)
 {
@@ -399,12 +408,13 @@ bool replicated_is_exported_unsafely(const struct config *config, uint8_t index)
 	bool runs_on = names_other_file_system(disk, "filesystem");
 	for (uint8_t i = 0; i < role->resource_count; i++) {
 		const struct config_resource *resource = &config->resources[role->resources[i]];
-		has_server |= is_kernel_nfs_server(resource);
+		has_server |= is_kernel_nfs_server(resource) || is_kernel_target(resource);
 		has_address |= resource->type == RESOURCE_VIP;
-		runs_on |= names_other_file_system(resource, "fstype");
+		runs_on |=
+		    names_other_file_system(resource, "fstype") || is_kernel_target(resource);
 	}
 	return has_server && (runs_on || !has_address) &&
-	       strcmp(option_find(&disk->parameters, "accept_kernel_nfs", ""), "yes") != 0;
+	       strcmp(option_find(&disk->parameters, "accept_kernel_server", ""), "yes") != 0;
 }
 
 const struct rule replicated_rules[] = {

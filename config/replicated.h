@@ -13,7 +13,7 @@
 uint8_t replicated_of(const struct config *config, uint8_t role);
 /* Whether the role's data is on DRBD, so that each node mounts a disk of its own. */
 bool replicated_is_drbd(const struct config *config, uint8_t role);
-/* Whether the kernel's NFS server might acknowledge writes that the role's DRBD loses, and the file
+/* Whether a server in the kernel might acknowledge writes that the role's DRBD loses, and the file
  * does not accept that. The server cannot be killed when a lease expires. It is silenced by an
  * address that expires too, and by a file system that the driver shuts down. */
 bool replicated_is_exported_unsafely(const struct config *config, uint8_t role);

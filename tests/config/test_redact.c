@@ -224,13 +224,13 @@ START_TEST(output_loses_what_the_program_was_given)
 }
 END_TEST
 
-#define DNS "[resource r]\ntype = dns\nrecord = a.example.org\nserver = "
-#define APP "[resource r]\ntype = process\ncommand = /a"
-#define NFS                                                                                        \
-	APP "\n[resource nfs]\ntype = service\nunit = nfs-server\n[role files]\n"                  \
-	    "nodes = alpha, beta\nresources = disk, nfs"
-#define VIP  ", ip\n[resource ip]\ntype = vip\naddress = 10.0.0.99/24\ninterface = eth0"
-#define DRBD "\n[resource disk]\ntype = replicated\ndriver = drbd\n"
+#define DNS   "[resource r]\ntype = dns\nrecord = a.example.org\nserver = "
+#define APP   "[resource r]\ntype = process\ncommand = /a"
+#define FILES "\n[role files]\nnodes = alpha, beta\nresources = disk, server"
+#define NFS   APP "\n[resource server]\ntype = service\nunit = nfs-server" FILES
+#define ISCSI APP "\n[resource server]\ntype = service\nunit = rtslib-fb-targetctl" FILES
+#define VIP   ", ip\n[resource ip]\ntype = vip\naddress = 10.0.0.99/24\ninterface = eth0"
+#define DRBD  "\n[resource disk]\ntype = replicated\ndriver = drbd\n"
 
 static const struct {
 	const char *sections;
@@ -258,10 +258,12 @@ static const struct {
      "[role web] has a secret in the arguments of 'hook'"},
     {APP "\n[fence beta]\nagent = command\noff = /ipmitool -P x\nis_off = /a\n", 0, false,
      "`allow_secret_arguments = yes` to [cluster]"},
-    {NFS DRBD, 0, false, "`param.accept_kernel_nfs = yes` to its replicated resource"},
-    {NFS DRBD "param.accept_kernel_nfs = yes\n", 0, false, NULL},
+    {NFS DRBD, 0, false, "`param.accept_kernel_server = yes` to its replicated resource"},
+    {NFS DRBD "param.accept_kernel_server = yes\n", 0, false, NULL},
     {NFS VIP DRBD, 0, false, NULL},
-    {NFS VIP DRBD "param.filesystem = btrfs\n", 0, false, "[role files]: the kernel's NFS"},
+    {NFS VIP DRBD "param.filesystem = btrfs\n", 0, false, "[role files]: a server in the"},
+    {ISCSI VIP DRBD, 0, false, "[role files]: a server in the"},
+    {ISCSI VIP DRBD "param.accept_kernel_server = yes\n", 0, false, NULL},
 };
 
 START_TEST(an_exposure_is_refused_only_when_it_is_new)
