@@ -37,14 +37,22 @@ def add_groups(cluster):
         cluster.inside(name, ["mount", "--bind", groups, "/etc/group"])
 
 
-def small_cluster(lab, timing, program):
-    cluster = Cluster(lab, timing=timing, roles=[Role("web", VIP)], program=program)
+def small_cluster(lab, timing, program, role=None):
+    cluster = Cluster(lab, timing=timing, roles=[role or Role("web", VIP)], program=program)
     add_groups(cluster)
     cluster.probe_us = PROBE_US
     cluster.start_all()
     cluster.wait_up_on_best("web", "alpha")
     cluster.settle()
     return cluster
+
+
+def process_cluster(lab, timing, program):
+    """The address waits for the process, so the client's outage includes its start and stop."""
+    app = {"type": "process", "command": "/bin/sleep 10000", "user": "nobody"}
+    role = Role("web", VIP, resources={"app": app})
+    role.settings["resources"] = "app, web-ip"
+    return small_cluster(lab, timing, program, role)
 
 
 @contextlib.contextmanager
@@ -87,17 +95,26 @@ def measure_moves(options):
         for cluster in clusters:
             for node in cluster.nodes:
                 serve(cluster.members[node].host)
-        return rows + moves("the same with an idle TCP server", clusters)
+        rows += moves("the same with an idle TCP server", clusters)
+    with both(options, "lan", process_cluster) as clusters:
+        for cluster in clusters:
+            cluster.probe("web").wait_owner("alpha")
+        return rows + moves("planned move with a process", clusters)
 
 
 def measure_takeovers(options):
-    runs = options.runs or 30
-    with both(options, "fast") as clusters:
-        other, this = map(Failures, clusters)
-        for run in range(runs):
-            for failures in other, this:
-                failures.once(run, runs)
-    return compared("takeover, fast", zip(other.outages_ms, this.outages_ms), "ms")
+    def takeovers(name, make):
+        runs = options.runs or 30
+        with both(options, "fast", make) as clusters:
+            other, this = map(Failures, clusters)
+            for run in range(runs):
+                for failures in other, this:
+                    failures.once(run, runs)
+        return compared(name, zip(other.outages_ms, this.outages_ms), "ms")
+
+    return takeovers("takeover, fast", small_cluster) + takeovers(
+        "the same with a process", process_cluster
+    )
 
 
 def of_members(clusters, read):
