@@ -10,8 +10,8 @@ void chaos_halt(struct run *run)
 	static const int64_t tenths[] = {3, 10, 20, 50, 100};
 	int64_t most = run->lease / 10 * tenths[rng_below(&run->rng, 5)];
 	uint8_t h = rng_chance(&run->rng, 700) ? chaos_owner(run) : chaos_host(run);
-	halt_begin(run->world, h, rng_between(&run->rng, most / 2, most),
-	           rng_chance(&run->rng, 500));
+	const bool stops_clock = rng_chance(&run->rng, 500);
+	halt_begin(run->world, h, rng_between(&run->rng, most / 2, most), stops_clock);
 }
 
 void chaos_agent(struct run *run)

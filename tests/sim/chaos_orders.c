@@ -205,7 +205,8 @@ void chaos_drift(struct run *run)
 {
 	enum { PPM_BOUND = DRIFT_PER_MILLE * 1000 };
 	struct world *world = run->world;
-	host_drift(world, chaos_host(run), rng_between(&run->rng, -PPM_BOUND, PPM_BOUND));
+	const int64_t ppm = rng_between(&run->rng, -PPM_BOUND, PPM_BOUND);
+	host_drift(world, chaos_host(run), ppm);
 }
 
 /* A third of the time the clock goes as its oscillator. */

@@ -155,7 +155,8 @@ static bool remove_resource(struct setup *file, struct rng *rng)
 static bool change_resource(struct setup *file, struct rng *rng)
 {
 	struct identities *set = &file->roles[some(file, rng, true)].identities;
-	set->ids[rng_below(rng, set->count)] = new_identity(rng);
+	const uint64_t place = rng_below(rng, set->count);
+	set->ids[place] = new_identity(rng);
 	return true;
 }
 
