@@ -15,7 +15,9 @@ import sys
 
 LITERALS = re.compile(r"'(?:\\.|[^'\\])'|" r'"(?:[^"\\\n]|\\.)*"(?:\s*"(?:[^"\\\n]|\\.)*")*')
 OTHERS = re.compile(
-    r"/\*.*?\*/|^#include.*?$|static_assert\(.*?\);|kinds\[VALUES\] = .*?^\};", re.S | re.M
+    r"/\*.*?\*/|^#include.*?$|static_assert\(.*?\);|kinds\[VALUES\] = .*?^\};"
+    r'|is_listed\("[^"]*"',  # a list of names, which is never printed
+    re.S | re.M,
 )
 PLACE = re.compile(r"(?<!%)%(?:\.\*)?(?:02)?(?:zu|[sducx])|\{[a-z]\}")
 

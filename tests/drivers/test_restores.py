@@ -14,7 +14,7 @@ from verbs import until
 
 BACK_UP = "cp -a $0 ../backup || [ -d ../backup ]"  # files may vanish meanwhile
 WAYS = {
-    "anew": "find $0 -mindepth 1 -delete; cp -a ../backup/. $0",
+    "afresh": "find $0 -mindepth 1 -delete; cp -a ../backup/. $0",
     "into the files": "cp -a ../backup/. $0",
     "changed files only": "rsync -a --checksum --delete ../backup/ $0",
 }
@@ -67,7 +67,7 @@ def test_no_other_work_on_the_files_counts_as_a_restore():
         (alpha.top / "moved").rename(alpha.data)
         assert alpha.status()["id"] == loopback.ID
         # Release 0.10.0 made no seal, and an operator removes that of data that was only moved.
-        shell(alpha, f"{WAYS['anew']}; rm .failoverd/failoverd.seal")
+        shell(alpha, f"{WAYS['afresh']}; rm .failoverd/failoverd.seal")
         assert alpha.run("start")["id"] == loopback.ID
 
 
@@ -78,7 +78,7 @@ def test_a_rebuild_keeps_the_files_of_a_restored_directory():
         shell(beta, BACK_UP)
         alpha.put(first="2")
         beta.run("stop")
-        shell(beta, WAYS["anew"])
+        shell(beta, WAYS["afresh"])
         beta.variables["MAY_REWIND"] = "yes"
         beta.join(alpha)
         assert beta.aside() == [{"first": "1"}] and beta.status()["kept"] == "yes"
@@ -97,7 +97,7 @@ def test_each_part_of_redis_is_recognized_and_kept(part):
         beta.status()
         beta.crash()
         assert beta.status()["id"] == loopback.ID
-        shell(beta, "cp ../backup dump.rdb" if is_snapshot else WAYS["anew"], part)
+        shell(beta, "cp ../backup dump.rdb" if is_snapshot else WAYS["afresh"], part)
         check_recognized(beta)
         beta.variables["MAY_REWIND"] = "yes"
         beta.join(alpha)
@@ -113,7 +113,7 @@ def test_mariadb_is_recognized_and_kept(template):
         alpha.run("start")
         alpha.lead()
         assert beta.status()["id"] == loopback.ID
-        shell(beta, f"{BACK_UP}; {WAYS['anew']}")
+        shell(beta, f"{BACK_UP}; {WAYS['afresh']}")
         check_recognized(beta)
         beta.variables["MAY_REWIND"] = "yes"
         beta.join(alpha)

@@ -73,7 +73,8 @@ START_TEST(a_start_is_complete_when_the_probe_has_succeeded)
 	stage_start(stage, 0, 1);
 	ck_assert_str_ne(stage_file(stage, "up", text, sizeof text), "");
 	ck_assert(!stage_logged(stage, "failed"));
-	ck_assert_str_eq(stage_view(stage, "web").detail, "");
+	auto view = stage_view(stage, "web");
+	ck_assert_str_eq(view.detail, "");
 	stage_release(stage, 0, 1, false);
 	stage_close(stage);
 }

@@ -141,9 +141,11 @@ START_TEST(it_is_up_when_it_says_so)
 	ck_assert_uint_eq(stage->roles[0].started, 0);
 	close(open(path_of(stage, "go"), O_WRONLY));
 	stage_until(stage, is_started, "the role is up");
-	ck_assert_str_eq(stage_view(stage, "db").detail, "serving");
+	auto view = stage_view(stage, "db");
+	ck_assert_str_eq(view.detail, "serving");
 	stage_release(stage, 0, 1, false);
-	ck_assert_str_eq(stage_view(stage, "db").detail, "");
+	view = stage_view(stage, "db");
+	ck_assert_str_eq(view.detail, "");
 	stage_close(stage);
 }
 END_TEST
@@ -206,7 +208,8 @@ START_TEST(what_others_say_does_not_count)
 	close(fd);
 	stage_until_logged(stage, "ignored a message to its NOTIFY_SOCKET from process");
 	ck_assert_uint_eq(stage->roles[0].started, 0);
-	ck_assert_str_eq(stage_view(stage, "db").detail, "waiting for READY=1: log");
+	auto view = stage_view(stage, "db");
+	ck_assert_str_eq(view.detail, "waiting for READY=1: log");
 	stage_release(stage, 0, 1, true);
 	stage_close(stage);
 }
