@@ -84,9 +84,11 @@ static void put_body(struct writer *out, const struct durable *durable)
 	writer_put(out, durable->succession.cluster_id, 8);
 	if (durable->long_promise.roles == 0)
 		return;
-	writer_put(out, (uint64_t)durable->long_promise.span.ns, 8);
 	writer_put(out, durable->long_promise.roles, 8);
 	writer_put(out, durable->roles_id, 8);
+	for (uint8_t r = 0; r < ROLES_MAX; r++)
+		if ((durable->long_promise.roles >> r & 1) != 0)
+			writer_put(out, (uint64_t)durable->long_promise.of[r].ns, 8);
 }
 
 size_t state_file_encode(const struct state_owner *owner, const struct durable *durable,
@@ -261,10 +263,16 @@ static bool get_long_promise(struct reader *body, uint64_t version, struct durab
 {
 	if (version <= VERSION_PLAIN)
 		return true;
-	const uint64_t span = reader_take(body, 8);
-	durable->long_promise = (struct long_promise){{(int64_t)span}, reader_take(body, 8)};
+	struct long_promise *bounds = &durable->long_promise;
+	bounds->roles = reader_take(body, 8);
 	durable->roles_id = reader_take(body, 8);
-	return span <= INT64_MAX / 4 && durable->long_promise.roles != 0;
+	for (uint8_t r = 0; r < ROLES_MAX; r++) {
+		const uint64_t span = (bounds->roles >> r & 1) != 0 ? reader_take(body, 8) : 0;
+		if (span > INT64_MAX / 4)
+			return false;
+		bounds->of[r].ns = (int64_t)span;
+	}
+	return bounds->roles != 0;
 }
 
 enum code state_file_decode(const uint8_t *bytes, size_t length, struct state_owner *owner,

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "proto/explain/silent_paths.h"
+#include "proto/lease/long_promise.h"
 #include "proto/lease/voter.h"
 #include "proto/policy/flapping.h"
 #include "proto/policy/maintenance.h"
@@ -85,14 +86,17 @@ static void view_earlier_contact(const struct last_contact *contact, struct inst
 /* For an operator, a member that abstains for one role has not joined yet. */
 static bool abstains(const struct member *m)
 {
-	return m->abstaining || m->long_promises.forgotten != 0;
+	return m->abstaining || m->long_promises.forgotten.roles != 0;
 }
 
 static struct instant abstention_end(const struct member *m)
 {
-	return instant_later(m->abstaining ? m->abstain_until : INSTANT_PAST,
-	                     m->long_promises.forgotten != 0 ? m->long_promises.forgotten_until
-	                                                     : INSTANT_PAST);
+	const struct long_promises *own = &m->long_promises;
+	return instant_later(
+	    m->abstaining ? m->abstain_until : INSTANT_PAST,
+	    own->forgotten.roles != 0
+		? instant_plus(own->forgotten_since, long_promise_span(&own->forgotten))
+		: INSTANT_PAST);
 }
 
 void member_view_peer(const struct member *m, uint8_t member, struct instant now,

@@ -93,8 +93,8 @@ static void count_gained(struct member *m, struct span gained)
 	/* An abstention that was over at the previous step is not revived. */
 	if (m->abstaining)
 		m->abstain_until = instant_shift(m->abstain_until, gained.ns);
-	m->long_promises.forgotten_until =
-	    instant_shift(m->long_promises.forgotten_until, gained.ns);
+	m->long_promises.forgotten_since =
+	    instant_shift(m->long_promises.forgotten_since, gained.ns);
 }
 
 static void log_slew(struct step *step, struct slew *slew)

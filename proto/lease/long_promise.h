@@ -13,6 +13,8 @@
 
 /* Returns the longest promise that this member may have given for any role. */
 struct span long_promise_longest(const struct member *m);
+/* Returns the longest of these bounds. */
+struct span long_promise_span(const struct long_promise *bounds);
 /* Has what the bid needs written, and returns the longest promise that the disk allows for it now.
  * `what` is what the bid covers. */
 struct span long_promise_request(struct step *step, uint8_t role, const struct bid *bid,

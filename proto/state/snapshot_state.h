@@ -30,20 +30,21 @@ struct durable_role {
 	struct stored_vote vote;
 };
 
-/* A bound on the promises for roles with a release of their own; see long_promise.c. */
+/* Bounds on the promises for roles with a release of their own; see long_promise.c. */
 struct long_promise {
-	struct span span;
-	uint64_t roles; /* a bit for each index in setup.roles */
+	uint64_t roles;            /* a bit for each index in setup.roles that has a bound */
+	struct span of[ROLES_MAX]; /* 0 for the other roles */
 };
 
-/* That bound on its way to the disk, and what follows from it after a reboot. */
+/* Those bounds on their way to the disk, and what follows from them after a reboot. */
 struct long_promises {
 	struct long_promise newest, on_disk; /* in the newest snapshot, and known to be written */
 	uint64_t write_seq;
 	struct long_promise needed; /* what was requested since needed_since */
 	struct instant needed_since;
-	uint64_t forgotten;             /* the roles for which no seeker gets the vote */
-	struct instant forgotten_until; /* when the last forgotten promise has ended */
+	/* No seeker gets the vote for these roles until their bounds have passed since then. */
+	struct long_promise forgotten;
+	struct instant forgotten_since;
 };
 
 struct durable {

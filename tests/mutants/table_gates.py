@@ -15,8 +15,8 @@ GATES = [
     Mutant(
         "long-promise-forgotten",
         "proto/lease/long_promise.c",
-        "own->forgotten = forgotten;",
-        "own->forgotten = 0;",
+        "if (set_has(forgotten, r))",
+        "if (set_has(0, r))",
         "a rebooted voter waits for a role's own release",
         killers=("proto/release",),
     ),

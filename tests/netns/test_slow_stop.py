@@ -219,3 +219,13 @@ def test_check_tells_the_release_that_a_takeover_waits_for(make, tmp_path):
     cluster.power_off("alpha")
     cluster.wait_for(lambda: ledger.runs("beta"), "the service runs on beta", PATIENCE)
     assert time.monotonic() - began > web["release_ms"] / 1000
+
+
+def test_after_a_reboot_a_role_waits_for_no_slower_role(make, tmp_path):
+    script = {"type": "script", "start": "/bin/true", "stop": "/bin/true", "stop_timeout": "5m"}
+    ledger = ledger_of(make, tmp_path, "1s", others=[Role("slow", resources={"long": script})])
+    ledger.cluster.power_off("beta")
+    ledger.cluster.power_on("beta")
+    ledger.cluster.isolate("alpha")
+    ledger.cluster.wait_log("beta", "web: acquired", timeout=PATIENCE)
+    assert "slow: acquired" not in ledger.cluster.log("beta")

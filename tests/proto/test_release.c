@@ -129,7 +129,7 @@ START_TEST(after_a_reboot_only_the_slow_role_waits)
 	reboot(c, THIRD);
 	const struct member *m = &c->members[THIRD];
 	ck_assert_int_lt(instant_since(m->abstain_until, c->now).ns, span_ms(SETTLE_MS).ns);
-	ck_assert_uint_eq(m->long_promises.forgotten, role_bit(SLOW));
+	ck_assert_uint_eq(m->long_promises.forgotten.roles, role_bit(SLOW));
 	cluster_free(c);
 }
 END_TEST

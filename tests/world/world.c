@@ -393,7 +393,8 @@ struct span world_longest_promise(const struct world *world)
 		if (host_is_up(host))
 			promise = span_longer(promise, long_promise_longest(host->member));
 		if (host->disk.has)
-			promise = span_longer(promise, host->disk.now.long_promise.span);
+			promise =
+			    span_longer(promise, long_promise_span(&host->disk.now.long_promise));
 		if (promise.ns > longest.ns)
 			longest = promise;
 	}

@@ -37,7 +37,9 @@ START_TEST(the_largest_state_fits)
 	before.voters.count = MEMBERS_MAX;
 	for (uint8_t i = 0; i < MEMBERS_MAX; i++)
 		before.voters.ids[i] = i + 1U;
-	before.long_promise = (struct long_promise){span_ms(95000), 5};
+	before.long_promise.roles = UINT64_MAX;
+	for (uint8_t i = 0; i < ROLES_MAX; i++)
+		before.long_promise.of[i] = span_ms(95000 + i);
 	before.roles_id = 77;
 	before.role_count = ROLES_MAX;
 	for (uint8_t i = 0; i < ROLES_MAX; i++)
