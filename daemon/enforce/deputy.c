@@ -103,29 +103,34 @@ static void watch_guard(struct deputy *deputy)
 	}
 }
 
-/* A guard of an earlier version, which a reload can bring back, exits after a shutdown without
- * dismissing the deputy. */
-static bool is_shut_down(const struct shared_memory *memory)
+static bool is_leaving(const struct shared_memory *memory)
 {
 	struct kept *kept = malloc(sizeof *kept);
-	const bool is_so = !ledger_is_used(memory) &&
-	                   (kept == NULL || !shared_memory_kept(memory, kept) || kept->leaving);
+	const bool is_so = kept != NULL && shared_memory_kept(memory, kept) && kept->leaving;
 	free(kept);
 	return is_so;
 }
 
-/* A worker that still runs starts the next guard itself. That guard enters its process id before it
- * kills the worker, so the worker is examined first. */
+/* A service manager, or else a worker that still runs, starts the next guard. That guard enters its
+ * process id before it kills the worker, so the worker is examined first. */
 static enum next_step judge_succession(struct deputy *deputy, struct instant now)
 {
-	const struct shared_memory *memory = deputy->enforcer.memory;
+	struct shared_memory *memory = deputy->enforcer.memory;
 	const bool has_worker = guard_host_worker_lives(&(struct worker_id){
 	    atomic_load(&memory->worker_pid), atomic_load(&memory->worker_started)});
 	if (atomic_load(&memory->guard_pid) != deputy->watch->pid)
 		return LEAVE;
-	if (has_worker)
-		return stop_is_overdue(deputy, now) ? SUCCEED : STAY;
-	return is_shut_down(memory) ? LEAVE : SUCCEED;
+	if (deputy->watch->is_managed)
+		return ledger_is_used(memory) ? STAY : LEAVE;
+	if (has_worker && !stop_is_overdue(deputy, now))
+		return STAY;
+	if (!is_leaving(memory))
+		return SUCCEED;
+	/* The next guard only finishes the shutdown, if anything is left of it. */
+	if (!ledger_is_used(memory))
+		return LEAVE;
+	atomic_store(&memory->worker_task, WORKER_WAS_ASKED_TO_END);
+	return SUCCEED;
 }
 
 static enum next_step await_succession(struct deputy *deputy)
@@ -149,8 +154,7 @@ bool deputy_run(struct guard_watch *watch, const char *run_dir, const char *stat
 	if (shared_memory_find(&enforcer->memory, run_dir, &error) == CODE_OK &&
 	    enforcer_open(enforcer, run_dir, state_dir, &error) == CODE_OK) {
 		watch_guard(&deputy);
-		if (!watch->is_managed)
-			step = await_succession(&deputy);
+		step = await_succession(&deputy);
 	} else {
 		(void)fprintf(stderr, "failoverd: run: deputy: %s\n", error.text);
 	}

@@ -33,6 +33,7 @@ enum {
 	/* the limit for the guard's cleanup: longer than the other nodes wait with common
 	 * timings */
 	FORCE_MS = 5000,
+	GRACE_MS = 500,   /* the most time that processes get after an expired lease */
 	LIMIT_MS = 10000, /* the time allowed for one step to succeed */
 };
 
@@ -135,11 +136,13 @@ static enum code end_expired(struct cleanup *cleanup, struct error *error)
 		read_config(cleanup, true);
 	(void)log_open_for_guard(&log, NULL);
 	enum code code = network_open_unsubscribed(&network, error);
-	/* Processes are given the time that a release of the role has for its stop commands. */
+	/* A worker that still runs may need the processes for its stop commands. But the service
+	 * manager starts the next daemon only after this command, so they get little time. */
+	const struct instant grace_end = instant_plus(now, span_ms(GRACE_MS));
 	while (code == CODE_OK && find_overdue(cleanup, now, &overdue)) {
 		cleanup->done++;
-		(void)guard_enforce_some(cleanup->memory, network, platform_now(), false, &filter,
-		                         log);
+		(void)guard_enforce_some(cleanup->memory, network, platform_now(),
+		                         instant_reached(platform_now(), grace_end), &filter, log);
 		if (!wait_again(instant_plus(now, span_ms(LIMIT_MS)), PAUSE_MS))
 			code = error_set(error, CODE_TIMEOUT,
 			                 "resource %s: could not be stopped in time: still up "

@@ -72,3 +72,14 @@ def test_a_signal_to_the_process_group_of_the_guard_misses_the_deputy(make):
     """Ctrl+Z in a terminal is such a signal."""
     daemon = make(roles=[Role("web", VIP)]).boot().members["alpha"].daemon
     assert os.getpgid(daemon.deputy) != os.getpgid(daemon.guard) == os.getpgid(daemon.worker)
+
+
+def test_a_daemon_that_is_killed_in_its_shutdown_stays_down(make, tmp_path):
+    ledger = ledger_of(make, tmp_path, "10s")
+    alpha = ledger.cluster.members["alpha"]
+    ledger.takes("alpha", 2)
+    os.kill(alpha.daemon.guard, signal.SIGTERM)
+    ledger.cluster.wait_log("alpha", "releasing")
+    pkill(alpha, signal.SIGKILL)
+    wait_alone_on_beta(ledger)
+    ledger.cluster.wait_for(lambda: not alpha.daemon.is_running(), "the daemon ends", PATIENCE)

@@ -5,6 +5,7 @@ twice. A reboot in a container ends that container, and nothing else."""
 import json
 import os
 import re
+import signal
 
 import pytest
 
@@ -31,6 +32,24 @@ resources = {0}
 [resource {0}]
 type = service
 unit = {0}
+"""
+QUICK_AND_SLOW = """
+[role quick]
+nodes = alpha, beta
+resources = mark
+[resource mark]
+type = script
+start = /bin/touch /tmp/marked
+stop = /bin/rm -f /tmp/marked
+status = /bin/test -e /tmp/marked
+stop_timeout = 2s
+[role slow]
+nodes = alpha, beta
+release = 33s
+resources = sleeper
+[resource sleeper]
+type = process
+command = /bin/sleep infinity
 """
 RESOURCES = {
     "guest": {"type": "service", "unit": "guest"},
@@ -209,6 +228,22 @@ def test_the_takeover_waits_for_the_stop_command_of_a_unit(cluster):
     assert not works(cluster, "alpha")
     cluster.heal()
     cluster.settle()
+
+
+def test_the_stops_of_a_suspended_daemon_wait_for_no_process_of_a_slower_role(cluster):
+    def is_marked(node):
+        return cluster.containers[node].run("test", "-e", "/tmp/marked")[0] == 0
+
+    text = cluster.configuration
+    deploy(cluster, text + QUICK_AND_SLOW)
+    assert cluster.wait_up("quick") == cluster.wait_up("slow") == "alpha" and is_marked("alpha")
+    cluster.isolate("alpha")
+    cluster.signal("alpha", signal.SIGSTOP, cluster.guard("alpha"), cluster.worker("alpha"))
+    cluster.wait_for(lambda: is_marked("beta"), "beta takes over", PATIENCE)
+    assert not is_marked("alpha")
+    cluster.heal()
+    cluster.settle()
+    deploy(cluster, text)
 
 
 def test_a_host_whose_unit_fails_to_stop_resets_itself(cluster):
