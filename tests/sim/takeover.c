@@ -305,15 +305,23 @@ static int64_t change_wait(const struct world *world, const struct loss *loss)
 	return changes * (retry(world) + 2 * world->plan.write_max);
 }
 
-/* The voters store a longer promise before they give it to a node that needs more time. */
+/* The voters store a longer promise before they give it to a node that needs more time. They do so
+ * in advance for a longer lease, unless their file lacks the role and so its nodes. */
 static int64_t storing_wait(const struct world *world, const struct loss *loss, uint8_t role)
 {
-	const struct setup_role *own = &world->hosts[loss->owner].setup.roles[role];
-	for (uint8_t h = 0; h < world->plan.member_count; h++)
-		if (role < world->hosts[h].setup.role_count &&
-		    world->hosts[h].setup.roles[role].release.ns > own->release.ns)
-			return retry(world) + 2 * world->plan.write_max;
-	return 0;
+	const struct setup *own = &world->hosts[loss->owner].setup;
+	bool has_longer_release = false, has_longer_lease = false, is_unlisted = false;
+	for (uint8_t h = 0; h < world->plan.member_count; h++) {
+		const struct setup *other = &world->hosts[h].setup;
+		is_unlisted |= role >= other->role_count;
+		if (role >= other->role_count)
+			continue;
+		has_longer_release |= other->roles[role].release.ns > own->roles[role].release.ns;
+		has_longer_lease |= other->timing.lease.ns > own->timing.lease.ns;
+	}
+	return has_longer_release || (has_longer_lease && is_unlisted && loss->longer[role] > 0)
+	           ? retry(world) + 2 * world->plan.write_max
+	           : 0;
 }
 
 /* How much later than the plain bound the role may start. *reason: the largest part of that. */

@@ -402,7 +402,7 @@ static int64_t compare(const struct replay *replay)
 	       was->items[i].program == is->items[i].program &&
 	       was->items[i].kind == is->items[i].kind)
 		i++;
-	replay->trial->tallies[COMPARED_REPLACED + replay->variant] += i;
+	replay->trial->tallies[COMPARED_REPLACED + (unsigned)replay->variant] += i;
 	if (i < was->count && was->items[i].at < at)
 		at = was->items[i].at;
 	return i < is->count && is->items[i].at < at ? is->items[i].at : at;
