@@ -153,4 +153,7 @@ def test_the_configuration_knows_the_parameters_that_each_driver_reads():
     for names, pattern in zip(known, sources, strict=True):
         text = "".join(file.read_text() for file in DRIVERS.glob(pattern))
         text = text.replace("wants_tls(", 'param("tls"')
-        assert set(names.split(", ")) == set(re.findall(r'(?:param|number)\("(\w+)"', text))
+        text = text.replace('ACCEPTABLE = ("', 'param("')
+        read = set(re.findall(r'(?:param|number|is_accepted)\("(\w+)"', text))
+        # The configuration itself acts on this one.
+        assert set(names.split(", ")) - {"accept_kernel_server"} == read

@@ -32,11 +32,13 @@ resources = quitter
 [resource sleeper]
 type = process
 command = '{actor}' sleep
+user = failoverd-services
 ; It may not hear a request to end while it starts.
 stop_timeout = 1s
 [resource quitter]
 type = process
 command = '{actor}'
+user = failoverd-services
 """
 TOLD = re.compile(r"ReportEventW \(\w+,0x\w+,0x\w+,0x(\w+)")
 
