@@ -21,7 +21,10 @@ if TYPE_CHECKING:
     from driver import Facts, Verbs
 
 NAME = "failoverd.seal"
-RESTORED = 'it is a restored backup: see "Restoring a backup" in failoverd-replication(7)'
+RESTORED = (
+    'it is a restored backup: see "Restoring a backup" in failoverd-replication(7); if you have'
+    " only moved the data, delete its failoverd.seal"
+)
 #: The other verbs are part of a takeover, which must not wait for the disk.
 RENEWING_VERBS = ("status", "create", "start", "stop", "rebuild")
 #: The magic numbers of ext4, XFS, Btrfs, F2FS, tmpfs and ZFS. Other file systems may change inode

@@ -182,13 +182,14 @@ static void fill(const struct filling *filling, struct slot slot)
 	(void)snprintf(slot.user, NAME_BYTES, "%s",
 	               inherits || !ROLE_ACCOUNTS_EXIST ? platform_common_account() : own.text);
 	if (inherits && filling->findings != NULL)
-		findings_warning(
-		    filling->findings, 0,
-		    "[%s%s] keeps the shared account of 0.10.0, but would not on a newly installed "
-		    "node: add `%s = %s` to keep it everywhere; or give its files to user ID "
-		    "%" PRIu32 " and add `%s = %s` to keep other roles out",
-		    slot.section, slot.name, slot.key, slot.user, role_account_id(own.text),
-		    slot.key, own.text);
+		findings_warning(filling->findings, 0,
+		                 "[%s%s] keeps the shared account of 0.10.0, but would not on a "
+		                 "node that is new or "
+		                 "has lost its state: add `%s = %s` to keep it everywhere; or give "
+		                 "its files to user ID "
+		                 "%" PRIu32 " and add `%s = %s` to keep other roles out",
+		                 slot.section, slot.name, slot.key, slot.user,
+		                 role_account_id(own.text), slot.key, own.text);
 }
 
 static void fill_resource(const struct filling *filling, struct config *config, uint8_t index)
