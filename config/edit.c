@@ -201,7 +201,8 @@ static bool drops_unseen_member(const struct edit *edit, struct edit_verdict *ve
 			return object(verdict,
 			              "the new file no longer lists %s, and only a running daemon "
 			              "can tell whether that member still votes or owns a role: "
-			              "apply the file with `failoverd reload`",
+			              "start with the earlier file, and apply this one with "
+			              "`failoverd reload`",
 			              before->members[i].name);
 	}
 	return false;

@@ -52,7 +52,10 @@ static void print_plan(const cJSON *plan, bool are_off)
 /* Polls the status until the new voter set is in effect; the daemon reports no event for that. */
 static enum exit_code wait_until_open(const struct options *options, double forced_before)
 {
-	const struct instant end = wait_deadline(options->timeout);
+	/* The new voters wait for two promises, which a role's own release makes long. */
+	enum { DEFAULT_WAIT_MS = 5 * 60 * 1000 };
+	const struct instant end =
+	    wait_deadline(options->has_timeout ? options->timeout : span_ms(DEFAULT_WAIT_MS));
 
 	for (;;) {
 		cJSON *status = NULL;

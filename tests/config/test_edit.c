@@ -140,8 +140,8 @@ START_TEST(without_a_daemon_any_member_may_vote_or_own)
 {
 	static const char why[] =
 	    "the new file no longer lists gamma, and only a running daemon can "
-	    "tell whether that member still votes or owns a role: apply the "
-	    "file with `failoverd reload`";
+	    "tell whether that member still votes or owns a role: start with the "
+	    "earlier file, and apply this one with `failoverd reload`";
 
 	begin(GAMMA WEB APP, WEB APP);
 	edit.is_blind = true;

@@ -30,8 +30,8 @@ static const struct {
     [HINDRANCE_INCOMPLETE] = {"incomplete", "a voter has lost its saved cluster state"},
     [HINDRANCE_FORGOTTEN] =
 	{"forgotten", "voters have lost their state, and commands such as `stop` may be lost "
-                      "with it: to accept that, run `failoverd force-quorum` on the "
-                      "node with the most recent information"},
+                      "with it: to accept that, run `failoverd force-quorum --voters MEMBER,... "
+                      "--reason TEXT` on the node with the most recent information"},
 };
 
 /* The word and text for each state of a pair. The text is reported as a risk; it is NULL if there

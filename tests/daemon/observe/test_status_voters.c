@@ -48,7 +48,8 @@ START_TEST(voters_that_have_all_lost_their_state_are_told_to_force)
 	    expect_sentence(&c->members[A], c->now,
 	                    "voters have lost their state, and commands such as `stop` may be "
 	                    "lost with it: to accept that, run `failoverd "
-	                    "force-quorum` on the node with the most recent information");
+	                    "force-quorum --voters MEMBER,... --reason TEXT` on the node with the "
+	                    "most recent information");
 	ck_assert_pstr_eq(cJSON_GetStringValue(cJSON_GetObjectItem(generation, "hindrance")),
 	                  "forgotten");
 	ck_assert(cJSON_IsFalse(cJSON_GetObjectItem(generation, "contested")));
