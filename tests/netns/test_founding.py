@@ -224,6 +224,7 @@ def test_all_members_are_restored_as_the_cookbook_says(make):
     for name in cluster.members:
         cluster.power_on(name)
     wait_status(cluster, "alpha", "voters have lost their state")
+    cluster.wait_for(lambda: len(cluster.status("alpha").heard()) == 3, "alpha hears all")
 
     cluster.must("alpha", "force-quorum", "--voters", "alpha,beta,w1", "--reason", "restored")
 

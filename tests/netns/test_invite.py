@@ -72,6 +72,10 @@ def test_all_members_hear_an_invited_node_and_its_key_is_retired_with_it(cluster
     code, text = join(cluster, words)
     assert code == 1 and "of gamma was retired" in text, text
     (cluster.members["gamma"].directory / "node.key").unlink()
+    code, text = join(cluster, words)
+    assert code == 1 and "another host has used this token" in text, text
+    program.stop()
+    program, words = invite(cluster)
     assert join(cluster, words)[0] == 0
     assert program.wait_end(PATIENCE) == 0, program.text()
 
