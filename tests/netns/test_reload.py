@@ -230,6 +230,8 @@ def test_a_name_is_changed_as_the_cookbook_says(make, edit, anew):
             (member.directory / "state").mkdir()
     cluster.start_all()
     cluster.probe("web").wait_owner(cluster.wait_up("web"))
+    for name in sorted(set(cluster.members) - set(anew)):
+        cluster.must(name, "reload")
 
     cluster.settle(*cluster.members)
     assert len(cluster.status("alpha").voters) == 3
