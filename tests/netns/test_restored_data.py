@@ -364,6 +364,8 @@ def test_a_stopped_role_that_could_not_start_after_a_recovery_is_a_risk(cluster)
     reinstall(cluster, "alpha", "w1")
     for name in ("alpha", "w1"):
         cluster.power_on(name)
+    cluster.wait_for(lambda: len(cluster.status("beta").heard()) == 3, "beta hears all")
+    cluster.must("beta", "force-quorum", "--voters", "alpha,beta,w1", "--reason", "reinstalled")
     cluster.settle()
 
     cluster.wait_for(
