@@ -37,6 +37,7 @@ def apps(cluster, name):
 
 @pytest.mark.parametrize("timing", [pytest.param("lan", marks=pytest.mark.ci), "fast"])
 def test_the_process_of_a_suspended_daemon_ends_before_the_takeover(make, timing):
+    """Fault 3: guard and worker are frozen."""
     cluster = make(timing=timing, roles=[Role("web", VIP, resources={"app": APP})]).boot()
     alpha = cluster.members["alpha"]
     pids = pkill(alpha, signal.SIGSTOP)
@@ -50,6 +51,7 @@ def test_the_process_of_a_suspended_daemon_ends_before_the_takeover(make, timing
 
 
 def test_a_killed_daemon_is_replaced_and_keeps_its_role(make):
+    """Fault 2: guard and worker are killed."""
     cluster = make(timing="lan", roles=[Role("web", VIP, resources={"app": APP})]).boot()
     alpha, app, since = cluster.members["alpha"], apps(cluster, "alpha"), boottime()
     alpha.daemon.wait_both(other_than=pkill(alpha, signal.SIGKILL))
@@ -60,6 +62,7 @@ def test_a_killed_daemon_is_replaced_and_keeps_its_role(make):
 
 @pytest.mark.parametrize("number", [signal.SIGSTOP, signal.SIGKILL], ids=lambda each: each.name)
 def test_a_script_is_stopped_before_the_takeover(make, tmp_path, number):
+    """Faults 2 and 3: guard and worker are killed or frozen in a partition."""
     ledger = ledger_of(make, tmp_path, "2s")
     alpha = ledger.cluster.members["alpha"]
     ledger.cluster.isolate("alpha")
