@@ -92,7 +92,8 @@ def test_a_vote_is_written_and_synced_before_it_counts(cluster):
     calls = calls_of(w1)
     sent = next(call.began for call in calls if call.kind == "send")
     before_first_page = [call.kind for call in calls if call.ended <= sent]
-    assert before_first_page[:8] == ["write", "sync", *STORED, "rename", "sync directory"]
+    heirs, state = ["sync directory"], ["write", "sync", *STORED, "rename", "sync directory"]
+    assert before_first_page[:9] == heirs + state
 
     wait_idle(w1)
     assert beta.end() == DONE and alpha.end() == DONE
