@@ -138,7 +138,7 @@ static void count_overlap(struct world *world, uint8_t h, uint8_t role)
 	}
 }
 
-/* A cluster that was founded anew knows nothing of the earlier one. In the same cluster, no loss of
+/* A newly founded cluster knows nothing of the earlier one. In the same cluster, no loss of
  * states excuses a start: the operator has to force the quorum first. */
 static bool may_forget_stop(struct world *world, uint8_t h, uint8_t role)
 {
