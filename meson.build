@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Three libraries in the order of what may know what: proto, config, daemon. Then the binary, tests.
+# Four libraries in the order of what may know what: proto, config, daemon, tools.
 project('failoverd', 'c',
   version: '0.10.0',
   license: 'Apache-2.0',
@@ -71,7 +71,12 @@ cjson = dependency('libcjson')
 
 subdir('proto')
 subdir('config')
+subdir('daemon' / 'platform' / host_machine.system())
+daemon_dependencies = [config, uv, sodium, cjson, platform_dependencies]
+# The program failoverd-tools is linked in daemon/, because failoverd looks for it beside itself.
+subdir('tools')
 subdir('daemon')
+subdir('tools' / 'web')
 subdir('man')
 subdir('scripts' / 'systemd')
 subdir('packaging')

@@ -1,9 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-# The shell around the core: everything that touches the world. One directory of platform/ is built.
-subdir('platform' / host_machine.system())
+# The shell around the core: everything that touches the world.
 subdir('fence')
 subdir('resource')
-subdir('tools')
 
 # What reads lines from the control socket, for its fuzzer.
 control_sources = files('base/control_request.c')
@@ -163,119 +161,12 @@ optional_sources = files(
   'witness/seal.c',
   'witness/vote_store.c',
 )
-# What only failoverd-tools contains, beside tools/.
-command_sources = files(
-  'cli/am_i.c',
-  'cli/base/client.c',
-  'cli/base/document.c',
-  'cli/base/exposed.c',
-  'cli/base/gather.c',
-  'cli/base/moment.c',
-  'cli/base/outcome.c',
-  'cli/base/paint.c',
-  'cli/base/prompt.c',
-  'cli/base/reserve_units.c',
-  'cli/base/settled.c',
-  'cli/base/transport.c',
-  'cli/base/turns.c',
-  'cli/check.c',
-  'cli/check/check.c',
-  'cli/check/cloud.c',
-  'cli/check/cluster.c',
-  'cli/check/dnsmasq.c',
-  'cli/check/exposure.c',
-  'cli/check/fencing.c',
-  'cli/check/host.c',
-  'cli/check/html.c',
-  'cli/check/names.c',
-  'cli/check/network.c',
-  'cli/check/program.c',
-  'cli/check/report.c',
-  'cli/check/resource.c',
-  'cli/check/running.c',
-  'cli/check/service.c',
-  'cli/check/takeover.c',
-  'cli/check/timing.c',
-  'cli/check/trial.c',
-  'cli/check/watchdog.c',
-  'cli/check/witness_trial.c',
-  'cli/clear.c',
-  'cli/commands.c',
-  'cli/copies.c',
-  'cli/drain.c',
-  'cli/force_quorum.c',
-  'cli/history.c',
-  'cli/join/guest.c',
-  'cli/join/inviter.c',
-  'cli/join/link.c',
-  'cli/join/token.c',
-  'cli/journal/cause.c',
-  'cli/journal/inquiry.c',
-  'cli/journal/merge.c',
-  'cli/journal/outage.c',
-  'cli/journal/why.c',
-  'cli/maintenance.c',
-  'cli/move.c',
-  'cli/procedure.c',
-  'cli/quorum.c',
-  'cli/rebuild.c',
-  'cli/rehearse.c',
-  'cli/reserve_ports.c',
-  'cli/restart.c',
-  'cli/restart_copies.c',
-  'cli/role_table.c',
-  'cli/roll.c',
-  'cli/role/add.c',
-  'cli/role/node.c',
-  'cli/role/sections.c',
-  'cli/role/survey.c',
-  'cli/rollout/accept.c',
-  'cli/rollout/applied.c',
-  'cli/rollout/diff.c',
-  'cli/rollout/judge.c',
-  'cli/rollout/lookup.c',
-  'cli/rollout/member.c',
-  'cli/rollout/plan.c',
-  'cli/rollout/preview.c',
-  'cli/rollout/push.c',
-  'cli/rollout/reach.c',
-  'cli/rollout/reload.c',
-  'cli/rollout/reports.c',
-  'cli/rollout/schedule.c',
-  'cli/rollout/session.c',
-  'cli/rollout/target.c',
-  'cli/rollout/verify.c',
-  'cli/seed.c',
-  'cli/service.c',
-  'cli/setup/first_start.c',
-  'cli/setup/init.c',
-  'cli/setup/invitation.c',
-  'cli/setup/invite.c',
-  'cli/setup/join.c',
-  'cli/setup/key_rotate.c',
-  'cli/setup/key_show.c',
-  'cli/setup/keygen.c',
-  'cli/setup/polkit.c',
-  'cli/setup/witness_init.c',
-  'cli/standby.c',
-  'cli/start_stop.c',
-  'cli/status.c',
-  'cli/status_screen.c',
-  'cli/status_view.c',
-  'cli/submit.c',
-  'cli/web.c',
-  'cli/why.c',
-)
 
 daemon_lib = static_library('daemon',
   running_sources, platform_sources, resource_sources, fence_sources,
   resource_program_sources, optional_sources,
   c_pch: platform_headers, override_options: small, c_args: sections,
   include_directories: root, dependencies: [config, uv, sodium, cjson, platform_dependencies])
-daemon_dependencies = [config, uv, sodium, cjson, platform_dependencies]
-tools_lib = static_library('tools', command_sources, tools_sources,
-  override_options: small, c_args: sections,
-  include_directories: root, dependencies: daemon_dependencies)
 daemon = declare_dependency(link_with: [tools_lib, daemon_lib], include_directories: root,
   dependencies: daemon_dependencies)
 
@@ -288,9 +179,7 @@ linking = {
   'install': true, 'install_dir': get_option('sbindir'),
 }
 # Beside failoverd, which executes it, in the build directory too.
-tools_exe = executable('failoverd-tools', 'cli/main.c',
+tools_exe = executable('failoverd-tools', tools_main,
   program_resources.get('failoverd-tools', []), link_with: tools_lib, kwargs: linking)
 failoverd_exe = executable('failoverd', 'main/main.c', program_resources.get('failoverd', []),
   link_depends: tools_exe, kwargs: linking)
-
-subdir('tools/web')

@@ -153,7 +153,7 @@ def measure_web(options):
         cluster.start_all()
         owner = cluster.members[cluster.wait_up("web")]
         owner.host.start(
-            "web", [paths.BUILD / "daemon/tools/web/failoverd-web", *owner.options("run-dir")]
+            "web", [paths.BUILD / "tools/web/failoverd-web", *owner.options("run-dir")]
         )
         cluster.wait_for(lambda: f":{WEB_PORT}" in owner.host.run(["ss", "-ltn"])[1], "it listens")
         owner.host.start("rude", [sys.executable, "-c", RUDE])

@@ -175,7 +175,7 @@ part_generated_mutants() { command_part /usr/bin/python3 tests/mutants/generated
 build_sanitized() {
 	local -a targets=()
 	[ "$set" != ci ] || targets=(meson-test-prereq tests/lab/tools/flood
-		daemon/tools/web/failoverd-web) # not the fuzzers
+		tools/web/failoverd-web) # not the fuzzers
 	if ! command -v clang-22 >/dev/null; then
 		skip "clang-22 is not installed"
 		return 1

@@ -134,7 +134,7 @@ class Facts:
         self.config = self.place / "configurations" / "cluster.ini"
         self.literals = " ".join(
             text
-            for folder in ("proto", "config", "daemon")
+            for folder in ("proto", "config", "daemon", "tools")
             for path in (ROOT / folder).rglob("*.[ch]")
             for text in re.findall(r'"(?:\\.|[^"\\\n])*"', path.read_text(encoding="utf-8"))
         )

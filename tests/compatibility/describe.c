@@ -18,12 +18,12 @@
 #include "daemon/state/keys.h"
 #include "daemon/state/slot_file.h"
 #include "daemon/state/state_file.h"
-#include "daemon/tools/replay/player.h"
-#include "daemon/tools/web/metrics.h"
 #include "daemon/witness/seal.h"
 #include "tests/compatibility/facts.h"
 #include "tests/daemon/fixtures/durable.h"
 #include "tests/proto/pages.h"
+#include "tools/replay/player.h"
+#include "tools/web/metrics.h"
 
 enum { FILE_BYTES = 1024 * 1024, SAMPLE_PAGES = 16 };
 

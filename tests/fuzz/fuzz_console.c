@@ -7,7 +7,7 @@
 #include <stdint.h>
 #include <string.h>
 
-#include "daemon/tools/web/words.h"
+#include "tools/web/words.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 

@@ -5,9 +5,9 @@
 #include <stdint.h>
 #include <string.h>
 
-#include "daemon/tools/import/wsfc/cluster.h"
-#include "daemon/tools/import/wsfc/import.h"
 #include "tests/fuzz/imported.h"
+#include "tools/import/wsfc/cluster.h"
+#include "tools/import/wsfc/import.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -8,8 +8,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/cli/journal/why.h"
 #include "daemon/observe/journal/entry.h"
+#include "tools/history/explain.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 

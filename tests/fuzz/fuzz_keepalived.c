@@ -8,9 +8,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/tools/import/keepalived/import.h"
-#include "daemon/tools/import/keepalived/parser.h"
 #include "tests/fuzz/imported.h"
+#include "tools/import/keepalived/import.h"
+#include "tools/import/keepalived/parser.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

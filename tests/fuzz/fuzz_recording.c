@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "daemon/observe/recorder/format.h"
-#include "daemon/tools/replay/player.h"
+#include "tools/replay/player.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 

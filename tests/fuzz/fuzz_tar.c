@@ -5,7 +5,7 @@
 #include <assert.h>
 #include <stdint.h>
 
-#include "daemon/tools/tar.h"
+#include "tools/history/tar.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 

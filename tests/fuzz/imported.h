@@ -5,7 +5,7 @@
  */
 #pragma once
 
-#include "daemon/tools/import/sheet.h"
+#include "tools/import/output/sheet.h"
 
 /* Ends the process when it is otherwise. */
 void imported_check(const struct sheet *sheet);

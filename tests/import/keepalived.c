@@ -9,11 +9,11 @@
 #include <string.h>
 #include <uv.h>
 
-#include "daemon/tools/import.h"
-#include "daemon/tools/import/keepalived/import.h"
-#include "daemon/tools/import/keepalived/parser.h"
 #include "tests/import/golden.h"
 #include "tests/suite.h"
+#include "tools/import/command.h"
+#include "tools/import/keepalived/import.h"
+#include "tools/import/keepalived/parser.h"
 
 static const char *const names[] = {"conditions", "groups", "includes", "one-file", "two-files"};
 enum { CASES = sizeof names / sizeof *names };

@@ -7,10 +7,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/tools/import/wsfc/cluster.h"
-#include "daemon/tools/import/wsfc/import.h"
 #include "tests/import/golden.h"
 #include "tests/suite.h"
+#include "tools/import/wsfc/cluster.h"
+#include "tools/import/wsfc/import.h"
 
 static const char *const names[] = {"staying",
                                     "branches",

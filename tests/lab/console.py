@@ -18,7 +18,7 @@ PATIENCE = 60  # s
 def install(directory):
     """Puts the programs side by side, as a package does, and returns the path of failoverd."""
     directory.mkdir(exist_ok=True)
-    for program in paths.FAILOVERD, paths.TOOLS, paths.BUILD / "daemon/tools/web/failoverd-web":
+    for program in paths.FAILOVERD, paths.TOOLS, paths.BUILD / "tools/web/failoverd-web":
         if not (directory / program.name).exists():
             shutil.copy(program, directory)
     return directory / "failoverd"

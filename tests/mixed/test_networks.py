@@ -86,7 +86,7 @@ def test_without_any_network_the_daemon_and_the_dashboard_wait(node):
     web = node.alpha.host.start(
         "dashboard",
         node.windows.command(
-            PROGRAM.with_name("tools") / "web/failoverd-web.exe", "--listen", listen
+            PROGRAM.parents[1] / "tools/web/failoverd-web.exe", "--listen", listen
         ),
     )
     web.wait_line("waiting for the listening address", PATIENCE)

@@ -63,7 +63,7 @@ function Get-ClusterParameter { $rows | ConvertFrom-Csv -Header Name, Value }
 
 def parameters_used(root):
     """Those that the import reads, and those that it compares with a default."""
-    source = "".join(map(Path.read_text, Path(root).glob("daemon/tools/import/wsfc/*.c")))
+    source = "".join(map(Path.read_text, Path(root).glob("tools/import/wsfc/*.c")))
     return {
         *re.findall(r'parameters, "(\w+)"', source),
         *re.findall(r'{"[A-Z][\w ]+", "(\w+)", "\d', source),

@@ -10,7 +10,7 @@
 #include <stdint.h>
 #include <stdio.h>
 
-#include "daemon/tools/replay/player.h"
+#include "tools/replay/player.h"
 
 enum {
 	SCENARIO_ACTS_MAX = 4096, /* far more than anybody reads */

@@ -9,8 +9,8 @@
 #include <string.h>
 
 #include "daemon/base/utc.h"
-#include "daemon/tools/replay/merge.h"
 #include "tests/recorded/incident.h"
+#include "tools/replay/merge.h"
 
 static enum code convert(struct scenario *scenario, const char *const *paths, unsigned count,
                          int64_t until_ms, struct error *error)

@@ -17,7 +17,7 @@ from table import MUTANTS  # noqa: E402
 
 
 def violations(text):
-    for path in re.findall(r"`((?:proto|config|daemon|drivers|tests|man)/[\w/.-]*)`", text):
+    for path in re.findall(r"`((?:proto|config|daemon|tools|drivers|tests|man)/[\w/.-]*)`", text):
         if not (ROOT / path).exists():
             yield f"{path} does not exist"
     searches = (ROOT / "tests" / "model" / "searches.py").read_text()

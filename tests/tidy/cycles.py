@@ -8,11 +8,11 @@ A file depends on another if its object uses a symbol that the other defines. Un
 also finds calls through tables; callbacks do not count. The rules:
 
 - Folders form no cycle. A sub-folder is a folder of its own, except below daemon/platform/.
-- Files form no cycle in daemon/, and none of more than 8 files in proto/ or config/. The calls of
-  the platform's portable code into the code for one system do not count.
+- Files form no cycle in daemon/ or tools/, and none of more than 8 files in proto/ or config/.
+  The calls of the platform's portable code into the code for one system do not count.
 - proto/lease/ uses nothing of policy, explanations or recordings.
-- The daemon uses nothing of daemon/cli/ and daemon/tools/, and every other file of daemon/ that
-  only these use belongs there. The platform is exempt from the latter.
+- The daemon uses nothing of tools/, and every file of daemon/ that only the tools use belongs
+  there. The platform is exempt from the latter.
 - Only the files that wire the worker together include its root object.
 
 Prints each violation and exits 1 if there was one. For a cycle, it prints a small set of
@@ -27,12 +27,12 @@ import subprocess
 import sys
 
 #: The number of files that a cycle may have, by top-level folder.
-CYCLE_FILES = {"proto": 8, "config": 8, "daemon": 1}
+CYCLE_FILES = {"proto": 8, "config": 8, "daemon": 1, "tools": 1}
 #: The portable part of the platform and the part for one system implement one contract together.
 PLATFORM = "daemon/platform"
 TRUSTED = "proto/lease/"
 UNTRUSTED = ("proto/policy/", "proto/explain/", "proto/record/")
-COMMANDS = ("daemon/cli/", "daemon/tools/")
+COMMANDS = ("tools/",)
 DAEMON_MAIN = "daemon/main/main.c"
 ROOT_HEADER = "daemon/worker/root.h"
 MAY_INCLUDE_ROOT = {f"daemon/worker/{name}.c" for name in ("worker", "wiring", "events", "effects")}

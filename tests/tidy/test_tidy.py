@@ -75,7 +75,7 @@ PLANTED = {
     ),
     "daemon including a command": (
         "daemon/a.c",
-        HEAD + '#include "daemon/cli/a.h"\n',
+        HEAD + '#include "tools/a.h"\n',
         "daemon/a.c:5: includes",
     ),
     "daemon including tests": (
@@ -257,7 +257,7 @@ class Cycles(unittest.TestCase):
             self.assert_reports(cycles.violations(root, root), "daemon: cycle of 2 files")
 
     def test_the_folders_show_what_the_daemon_contains(self):
-        main, command, shared = cycles.DAEMON_MAIN, "daemon/cli/a.c", "daemon/io/b.c"
+        main, command, shared = cycles.DAEMON_MAIN, "tools/a.c", "daemon/io/b.c"
         for uses, expected in (
             ([(main, shared), (command, shared)], None),
             ([(main, command)], f"daemon: {main} must not use {command}"),

@@ -52,10 +52,9 @@ INCLUDES = {
         "config/",
     ],
     "daemon/": ["<", "proto/", "config/", "daemon/"],
-    "tests/": ["<", "proto/", "config/", "daemon/", "tests/"],
+    "tools/": ["<", "proto/", "config/", "daemon/", "tools/"],
+    "tests/": ["<", "proto/", "config/", "daemon/", "tools/", "tests/"],
 }
-# What failoverd does not contain, so that no other code of the product may include it.
-COMMANDS = ("daemon/cli/", "daemon/tools/")
 
 # Identifier and what to use in its place.
 BANNED = {
@@ -184,8 +183,6 @@ def includes(source):
             for allowed in INCLUDES[rule]
         ):
             yield number, f"{name} may not be included in {rule}"
-        if name.startswith(COMMANDS) and not source.path.startswith((*COMMANDS, "tests/")):
-            yield number, f"{name} is not part of the daemon"
         system = re.match(r"daemon/platform/(\w+)/", name)
         # A fuzzer gives a parser what no contract lets in.
         if system and not source.path.startswith(
@@ -244,7 +241,7 @@ def words(source):
 
 def foreign(source):
     """What one system calls its own stays in that system's directory."""
-    inside = re.match(r"(proto|config|daemon)/", source.path)
+    inside = re.match(r"(proto|config|daemon|tools)/", source.path)
     if not source.is_c or not inside or re.match(r"daemon/platform/\w+/", source.path):
         return
     for number, (line, code) in enumerate(zip(source.lines, source.code), 1):

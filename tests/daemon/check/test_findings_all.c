@@ -2,14 +2,14 @@
 /*
  * What `check --all` and `config diff` conclude from what members answered.
  */
-#include "daemon/cli/check/cluster.h"
+#include "tools/check/cluster.h"
 
 #include <check.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/cli/rollout/diff.h"
 #include "tests/suite.h"
+#include "tools/config/diff.h"
 
 /* Three members, of which each hears the two others on both networks, but for what `beta` and
  * `gamma` say. */

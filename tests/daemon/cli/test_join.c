@@ -7,12 +7,12 @@
 #include <string.h>
 
 #include "config/value.h"
-#include "daemon/cli/join/guest.h"
-#include "daemon/cli/join/inviter.h"
-#include "daemon/cli/join/link.h"
-#include "daemon/cli/setup/invitation.h"
 #include "tests/daemon/fixtures/loop_fixture.h"
 #include "tests/suite.h"
+#include "tools/setup/invitation.h"
+#include "tools/setup/join/guest.h"
+#include "tools/setup/join/inviter.h"
+#include "tools/setup/join/link.h"
 
 enum { PATIENCE_MS = 20000, STRANGERS = 4 * INVITER_VISITORS_MAX };
 

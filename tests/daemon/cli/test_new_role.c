@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * daemon/cli/role/sections.c: what is written for a new role is what the members read.
+ * tools/config/role/sections.c: what is written for a new role is what the members read.
  */
-#include "daemon/cli/role/sections.h"
+#include "tools/config/role/sections.h"
 
 #include <check.h>
 #include <stdlib.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * daemon/cli/base/document.c: sorting the roles of a status document.
+ * tools/client/document.c: sorting the roles of a status document.
  */
-#include "daemon/cli/base/document.h"
+#include "tools/client/document.h"
 
 #include <check.h>
 

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * daemon/cli/journal/why.c: causes that the recorded stories (test_history.py) do not have,
+ * tools/history/explain.c: causes that the recorded stories (test_history.py) do not have,
  * each from a few entries; and the text form of entries and times. The role is web, this member
  * alpha.
  */
-#include "daemon/cli/journal/why.h"
+#include "tools/history/explain.h"
 
 #include <check.h>
 #include <stdio.h>

@@ -13,9 +13,9 @@
 #include <unistd.h>
 
 #include "config/probe.h"
-#include "daemon/cli/commands.h"
 #include "tests/daemon/fixtures/stage.h"
 #include "tests/suite.h"
+#include "tools/commands.h"
 
 enum { INTERVAL_MS = 200, TEXT_BYTES = 256 };
 

@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/tools/replay/audit.h"
 #include "tests/suite.h"
+#include "tools/replay/audit.h"
 
 enum { ALPHA, BETA, MEMBERS, WEB = 77, FOLLOWS = 4, LEASE_MS = 200 };
 

@@ -3,7 +3,7 @@
  * An audit finds the overlap that a packet gate leaves when it falls away too late for a release.
  * It tells the answer to a stop from that to another command. The members are made by hand.
  */
-#include "daemon/tools/replay/audit.h"
+#include "tools/replay/audit.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * daemon/tools/web/session.c: for how long the secrets of the local console work, and from where.
+ * tools/web/session.c: for how long the secrets of the local console work, and from where.
  */
-#include "daemon/tools/web/session.h"
+#include "tools/web/session.h"
 
 #include <check.h>
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * daemon/tools/web/words.c: which command lines the local console runs.
+ * tools/web/words.c: which command lines the local console runs.
  */
-#include "daemon/tools/web/words.h"
+#include "tools/web/words.h"
 
 #include <check.h>
 #include <string.h>

@@ -23,7 +23,7 @@ from lab.chromium import PROGRAM, browse
 from lab.loopback import DONE, LEASE_MS, PATIENCE, USER, background, free_port, until
 from lab.manual import Manual
 
-WEB = str(paths.BUILD / "daemon/tools/web/failoverd-web")
+WEB = str(paths.BUILD / "tools/web/failoverd-web")
 ROOT = pathlib.Path(__file__).parents[3]
 EXAMPLES = ROOT / "examples/monitoring"
 MARKUP = '<img src=x onerror=alert(1)>"&'

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * daemon/tools/web/site.c: until when a host says that it has a role.
+ * tools/web/site.c: until when a host says that it has a role.
  */
-#include "daemon/tools/web/site.h"
+#include "tools/web/site.h"
 
 #include <check.h>
 #include <stdio.h>

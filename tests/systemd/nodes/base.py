@@ -151,7 +151,7 @@ def _fill_base():
 
 def _libraries(build):
     """What the programs need, as this host has it; the machines have the same C library."""
-    daemon, web = build / "daemon/failoverd", build / "daemon/tools/web/failoverd-web"
+    daemon, web = build / "daemon/failoverd", build / "tools/web/failoverd-web"
     done = subprocess.run(
         ["ldd", daemon, *([web] if web.exists() else [])],
         capture_output=True,

@@ -13,7 +13,7 @@ import sys
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-SOURCES = HERE.parents[2] / "daemon"
+SOURCES = [HERE.parents[2] / "daemon", HERE.parents[2] / "tools"]
 RETURNS = {"zero": "RETURNS_ZERO", "minus one": "RETURNS_MINUS_ONE", "code": "RETURNS_CODE"}
 #: The names of all other errors lack "ERROR_" in the table.
 WHOLE_NAME = re.compile(r"WSA|RPC_|FWP_|STATUS_|DNS_|E_|CRYPT_|NTE_|SEC_")
@@ -57,7 +57,12 @@ def output_of(*command):
 def called(nm, gcc, archives):
     """A function counts if an object needs it, or if a source calls it or has its name as a string.
     The sources also cover what this build leaves out, such as the installer's library."""
-    texts = [path.read_text() for path in SOURCES.rglob("*.c") if path.parent.name != "linux"]
+    texts = [
+        path.read_text()
+        for top in SOURCES
+        for path in top.rglob("*.c")
+        if "linux" not in path.relative_to(top).parts
+    ]
     text = "".join(text for text in texts if "windows" in text)
     exported = set()
     for library in LINKED | set(re.findall(r'"(\w+)\.dll"', text)):

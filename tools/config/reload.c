@@ -1,0 +1,277 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * `failoverd reload`: checks the configuration as the new program reads it, prints what will
+ * change, asks the daemon to let that program take over, and waits until it answers. With
+ * --dry-run, it ends after printing.
+ */
+#include "tools/config/reload.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <uv.h>
+
+#include "daemon/io/wait.h"
+#include "daemon/main/host.h"
+#include "daemon/platform/platform.h"
+#include "daemon/state/applied.h"
+#include "tools/client/client.h"
+#include "tools/client/document.h"
+#include "tools/client/reserve_units.h"
+#include "tools/commands.h"
+#include "tools/config/applied.h"
+#include "tools/config/judge.h"
+#include "tools/config/plan.h"
+
+enum { POLL_EVERY_MS = 20 };
+
+static const struct cli_option keep_config_option = {
+    .name = "--keep-config", .help = "switch only the binary; keep the configuration in use"};
+
+static enum code ask(const struct options *options, const char *action, cJSON **answer,
+                     struct error *error)
+{
+	const struct control_request request = {.action = action};
+
+	return client_query(options->run_dir, options->timeout, &request, answer, error);
+}
+
+struct worker {
+	double pid;       /* 0 if no worker answers */
+	bool is_starting; /* the worker has not heard the other members yet */
+	bool reports_refusal;
+};
+
+static struct worker ask_worker(const struct options *options, struct error *error)
+{
+	cJSON *answer = NULL;
+	struct worker worker = {0};
+
+	if (ask(options, "version", &answer, error) == CODE_OK) {
+		const cJSON *number = json_get(answer, "pid");
+
+		worker.pid = cJSON_IsNumber(number) ? cJSON_GetNumberValue(number) : -1;
+		worker.is_starting = json_is(answer, "starting");
+		worker.reports_refusal = json_is(answer, "refused");
+	}
+	cJSON_Delete(answer);
+	return worker;
+}
+
+bool reload_was_refused(const struct options *options)
+{
+	return ask_worker(options, &(struct error){0}).reports_refusal;
+}
+
+/* Waits until a new worker has replaced the process `before` and has heard the other members. The
+ * next command, or the next member's reload, must find this member back in the cluster. */
+static enum exit_code wait_for_another(const struct options *options, double before, int64_t guard)
+{
+	const struct instant until = wait_deadline(options->timeout);
+	struct error error;
+	struct worker now;
+	bool is_new;
+
+	do {
+		now = ask_worker(options, &error);
+		is_new = now.pid > 0 && now.pid != before;
+		if (now.pid == 0 && guard > 0 && uv_kill((int)guard, 0) == UV_ESRCH) {
+			(void)fputs("failoverd: reload: the daemon has exited during the reload; "
+			            "see its log\n",
+			            stderr);
+			return EXIT_NOT_RUNNING;
+		}
+	} while ((!is_new || now.is_starting) && wait_again(until, POLL_EVERY_MS));
+	if (is_new) {
+		(void)printf("process %.0f replaced process %.0f\n", now.pid, before);
+		return EXIT_DONE;
+	}
+	if (now.pid == before) {
+		(void)fputs("failoverd: reload: not finished yet: the daemon keeps its roles, and "
+		            "completes the reload when its disk responds and no role is starting "
+		            "or stopping\n",
+		            stderr);
+		return EXIT_NOT_RUNNING;
+	}
+	(void)fputs("failoverd: reload: the daemon has ended, and its replacement does not respond "
+	            "yet; see its log\n",
+	            stderr);
+	return EXIT_NOT_RUNNING;
+}
+
+static enum exit_code replace(const struct options *options, struct accepted accepted)
+{
+	struct error error;
+	cJSON *answer = NULL;
+	const int64_t guard = client_lock_holder(options->run_dir); /* survives the reload */
+	const double before = ask_worker(options, &error).pid;
+
+	if (before == 0)
+		return client_failed("reload", &error);
+	if (option_is_set(options, &keep_config_option))
+		accepted.kept = accepted.digest;
+	if (!accepted_write(options->run_dir, accepted))
+		return command_fail(
+		    options,
+		    "cannot write to the daemon's run directory %s: %s, or free some space there",
+		    options->run_dir, platform_elevation_advice());
+	/* During the switch, the units of both configurations are reserved. */
+	reserve_units_update(options->run_dir);
+	if (ask(options, "reload-binary", &answer, &error) != CODE_OK)
+		return client_failed("reload", &error);
+	enum exit_code result = client_print("reload", answer);
+
+	cJSON_Delete(answer);
+	if (result == EXIT_DONE)
+		result = wait_for_another(options, before, guard);
+	else
+		accepted_remove(options->run_dir);
+	reserve_units_update(options->run_dir);
+	if (result != EXIT_DONE)
+		return result;
+	if (client_local_digest(options->run_dir, options->timeout, accepted.digest) !=
+	    accepted.digest)
+		return command_fail(options,
+		                    "the daemon has reloaded, but has read a configuration file "
+		                    "other than %s; see its log",
+		                    options->config);
+	if (!option_is_set(options, &keep_config_option))
+		applied_keep(options->config);
+	return EXIT_DONE;
+}
+
+/* Detects a 0.9.0 daemon: only its status has a generation without a cluster id. Its successor
+ * would neither adopt the roles nor understand the other members, so a pair would fence it. */
+static bool speaks_first_protocol(const struct options *options)
+{
+	struct error error;
+	cJSON *status = NULL;
+
+	(void)ask(options, "status", &status, &error);
+	const cJSON *generation = json_get(status, "generation");
+	const bool is_old = generation != NULL && !cJSON_HasObjectItem(generation, "cluster_id");
+
+	cJSON_Delete(status);
+	return is_old;
+}
+
+/* Prints all objections, because --force overrides them together. The unsafe objections come first,
+ * and name a remedy of their own; --force is not offered for them. */
+static void print_objections(const struct reload_plan *plan, bool is_forced)
+{
+	const bool offers_force = !is_forced && plan->verdict.objection != EDIT_UNSAFE;
+
+	(void)fprintf(stderr, "failoverd: reload: %s%s\n%s", plan->verdict.why.text,
+	              offers_force ? " (--force overrides this)" : "",
+	              plan->others.text != NULL ? plan->others.text : "");
+}
+
+/* Prints the plan and reloads. If no plan can be made the reload still proceeds, since the daemons
+ * prevent a second owner in any order. */
+static enum exit_code plan_and_replace(const struct options *options, struct config *after,
+                                       unsigned objections)
+{
+	struct reload_plan plan;
+	struct error error;
+	enum exit_code result = EXIT_DONE;
+
+	const bool has_answered =
+	    reload_plan_make(&plan, options, after, objections, &error) == CODE_OK;
+
+	if (!has_answered && options->dry_run)
+		result = client_failed("reload", &error);
+	/* If the configuration is already in use, the reload stops no role and adds no risk. */
+	const bool objects =
+	    has_answered && plan.verdict.objection != EDIT_ACCEPTED &&
+	    !(plan.is_current && (plan.verdict.objection & (EDIT_OUTAGE | EDIT_NEEDS_FORCE)) != 0);
+
+	if (plan.obstacle != NULL)
+		(void)fprintf(stderr, "failoverd: reload: %s\n", plan.obstacle);
+	else if (objects)
+		print_objections(&plan, options->force);
+	if (plan.obstacle != NULL || (objects && !options->force))
+		result = EXIT_REFUSED;
+	const bool is_known = plan.changes.text != NULL && !plan.changes.has_failed;
+	if (result == EXIT_DONE && (is_known || has_answered))
+		(void)fputs(is_known ? plan.changes.text : "cannot tell what the reload changes\n",
+		            stdout);
+	(void)fflush(stdout);
+	if (result == EXIT_DONE && !options->dry_run)
+		result = replace(options, (struct accepted){.digest = after->local_digest,
+		                                            .stopped = plan.verdict.stopped});
+	reload_plan_clear(&plan);
+	return result;
+}
+
+static enum exit_code open_and_replace(const struct options *options, unsigned objections)
+{
+	struct options source = *options;
+	struct versions versions;
+	struct host *host = NULL;
+	struct error error;
+
+	if (speaks_first_protocol(options)) {
+		(void)fputs(
+		    "failoverd: reload: the running daemon uses protocol 1, which this version no "
+		    "longer supports: stop the daemon on all members, then start it on all\n",
+		    stderr);
+		return EXIT_REFUSED;
+	}
+	if (option_is_set(options, &keep_config_option) &&
+	    (versions_name(&versions, options->config, &error) != CODE_OK ||
+	     applied_find(options, &versions, &source.config, &error) != CODE_OK))
+		return error.code == CODE_INVALID ? command_fail(options, "%s", error.text)
+		                                  : client_failed("reload", &error);
+	/* Load the configuration here first: this program becomes the next daemon, so it must be
+	 * able to read the file. */
+	enum exit_code result = host_open_for_daemon(&host, &source);
+
+	if (result == EXIT_DONE)
+		result = plan_and_replace(options, &host->config, objections);
+	host_close(host);
+	return result;
+}
+
+enum exit_code reload_run(const struct options *options, unsigned objections)
+{
+	const enum exit_code result = open_and_replace(options, objections);
+
+	if (result != EXIT_DONE && result != EXIT_NOT_RUNNING)
+		(void)fputs("failoverd: reload: refused; the daemon continues unchanged\n", stderr);
+	return result;
+}
+
+static enum exit_code run_reload(const struct options *options)
+{
+	return reload_run(options, EDIT_OF_MEMBER);
+}
+
+const struct subcommand command_reload = {
+    .name = "reload",
+    .options = {&option_dry_run, &option_force, &keep_config_option, HOST_OPTIONS, &option_timeout},
+    .run = run_reload,
+    .summary = "switch to the installed binary and configuration",
+    .details = "Checks the configuration, prints what changes, and lets the installed binary "
+	       "replace the daemon. It keeps its roles, and services keep running. With --dry-run, "
+	       "exit code 0 means that it would be accepted. SIGHUP to the daemon reloads, too.",
+};
+
+/* Reloads after a SIGHUP, and reports a refusal to the daemon, since the sender of a signal sees no
+ * exit code. */
+static enum exit_code run_reload_for_signal(const struct options *options)
+{
+	const enum exit_code result = run_reload(options);
+	cJSON *answer = NULL;
+
+	if (result != EXIT_DONE && result != EXIT_NOT_RUNNING)
+		(void)ask(options, "reload-refused", &answer, &(struct error){0});
+	cJSON_Delete(answer);
+	return result;
+}
+
+const struct subcommand command_reload_for_signal = {
+    .name = "internal reload",
+    .options = {HOST_OPTIONS, &option_timeout},
+    .run = run_reload_for_signal,
+    .summary = "reload the daemon; if refused, show that in the status",
+    .details = "The daemon runs this command when it gets SIGHUP.",
+};

@@ -1,0 +1,290 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * `failoverd import`: reads the files of keepalived or of a Windows cluster, and prints a
+ * configuration. The translation itself is in import/.
+ */
+#include "tools/import/command.h"
+
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <uv.h>
+
+#include "config/text.h"
+#include "config/value.h"
+#include "daemon/io/file.h"
+#include "daemon/main/options.h"
+#include "daemon/observe/match/digest.h"
+#include "daemon/platform/files.h"
+#include "daemon/platform/platform.h"
+#include "tools/import/keepalived/import.h"
+#include "tools/import/wsfc/cluster.h"
+#include "tools/import/wsfc/import.h"
+
+/* --- includes of keepalived.conf. They may occur anywhere, even within a block, so they are
+ * expanded line by line. Names are relative to the including file; only the last component may have
+ * wildcards. */
+
+enum { DEPTH_MAX = 8 };
+
+static const char BLANKS[] = " \t\r";
+static const char HERE[] = "${_PWD}/"; /* keepalived's name for the including file's directory */
+
+static enum code add_file(struct included *out, const char *path, unsigned depth,
+                          struct error *error);
+
+/* The directory of a path, without a trailing separator. */
+static void directory_of(const char *path, char out[FILE_PATH_BYTES])
+{
+	size_t length = strlen(path);
+	while (length > 0 && strchr(PLATFORM_SEPARATORS, path[length - 1]) == NULL)
+		length--;
+	(void)snprintf(out, FILE_PATH_BYTES, "%.*s", (int)(length > 1 ? length - 1 : length), path);
+	if (length == 0)
+		memcpy(out, ".", sizeof ".");
+}
+
+/* Adds the matching files of the directory, sorted by name. */
+static enum code add_matching(struct included *out, const char *directory, const char *pattern,
+                              unsigned depth, unsigned *count, struct error *error)
+{
+	char path[FILE_PATH_BYTES];
+	uv_fs_t request;
+	uv_dirent_t entry;
+	enum code code = CODE_OK;
+	(void)uv_fs_scandir(NULL, &request, directory, 0, NULL);
+	while (code == CODE_OK && uv_fs_scandir_next(&request, &entry) == 0) {
+		if (entry.name[0] == '.' || entry.type == UV_DIRENT_DIR ||
+		    !match_name_fits(pattern, entry.name))
+			continue;
+		code = file_path(path, directory, entry.name, error);
+		if (code == CODE_OK)
+			code = add_file(out, path, depth + 1, error);
+		(*count)++;
+	}
+	uv_fs_req_cleanup(&request);
+	return code;
+}
+
+/* Expands an include line; `line` begins with the keyword. *count receives the number of files
+ * found. */
+static enum code add_included(struct included *out, const char *from, const char *line,
+                              unsigned depth, unsigned *count, struct error *error)
+{
+	char name[FILE_PATH_BYTES], path[FILE_PATH_BYTES], directory[FILE_PATH_BYTES];
+	const char *at = line + strcspn(line, BLANKS);
+	at += strspn(at, " \t\r\"'");
+	at += strncmp(at, HERE, sizeof HERE - 1) == 0 ? sizeof HERE - 1 : 0;
+	(void)snprintf(name, sizeof name, "%.*s", (int)strcspn(at, " \t\r\n\"'#!"), at);
+	at += strlen(name);
+	if (strchr("\n#!", at[strspn(at, " \t\r\"'")]) == NULL)
+		return CODE_OK; /* a line with extra words is kept, and reported later */
+	directory_of(from, directory);
+	if (value_is_absolute(name))
+		(void)snprintf(path, sizeof path, "%s", name);
+	else if (file_path(path, directory, name, error) != CODE_OK)
+		return error->code;
+	directory_of(path, directory);
+	const char *last = path + strlen(path);
+	while (last > path && strchr(PLATFORM_SEPARATORS, last[-1]) == NULL)
+		last--;
+	return add_matching(out, directory, last, depth, count, error);
+}
+
+static enum code add_line(struct included *out, const char *line, size_t length,
+                          struct error *error)
+{
+	if (length + 1 >= sizeof out->text - out->length)
+		return error_set(error, CODE_TOO_LARGE,
+		                 "the keepalived configuration is too large to import: more than "
+		                 "%d bytes, counting the included files",
+		                 KEEPALIVED_BYTES);
+	memcpy(out->text + out->length, line, length);
+	out->length += length;
+	out->text[out->length++] = '\n';
+	out->text[out->length] = '\0';
+	out->line_count++;
+	return CODE_OK;
+}
+
+static enum code add_text(struct included *out, const char *path, const char *text, unsigned depth,
+                          struct error *error)
+{
+	static const char keyword[] = "include";
+	enum code code = CODE_OK;
+	out->origins[out->origin_count++] = (struct keepalived_origin){out->line_count, 1, path};
+	for (unsigned next = 2; code == CODE_OK && *text != '\0'; next++) {
+		const size_t length = strcspn(text, "\n");
+		const char *word = text + strspn(text, BLANKS);
+		unsigned count = 0;
+		if (depth < DEPTH_MAX && strncmp(word, keyword, sizeof keyword - 1) == 0 &&
+		    strcspn(word, " \t\n") <= sizeof keyword)
+			code = add_included(out, path, word, depth, &count, error);
+		if (code == CODE_OK && count == 0)
+			code = add_line(out, text, length, error);
+		else if (code == CODE_OK)
+			out->origins[out->origin_count++] =
+			    (struct keepalived_origin){out->line_count, next, path};
+		text += length + (text[length] == '\n');
+	}
+	return code;
+}
+
+static enum code add_file(struct included *out, const char *path, unsigned depth,
+                          struct error *error)
+{
+	if (out->file_count == INCLUDED_FILES_MAX)
+		return error_set(error, CODE_TOO_LARGE,
+		                 "%s: the keepalived configuration includes more than %d files; "
+		                 "perhaps one includes itself",
+		                 path, INCLUDED_FILES_MAX);
+	char *kept = out->paths[out->file_count++];
+	(void)snprintf(kept, FILE_PATH_BYTES, "%s", path);
+	char *text = malloc(KEEPALIVED_BYTES);
+	size_t length = 0;
+	if (text == NULL)
+		return error_set(error, CODE_SYSTEM, "%s: out of memory", path);
+	enum code code =
+	    strcmp(path, "-") == 0
+		? file_read_input((uint8_t *)text, KEEPALIVED_BYTES - 1, &length, error)
+		: file_read(path, (uint8_t *)text, KEEPALIVED_BYTES - 1, &length, error);
+	if (code == CODE_OK && memchr(text, '\0', length) != NULL)
+		code = error_set(error, CODE_INVALID, "%s: not a text file", path);
+	if (code == CODE_OK) {
+		text[length] = '\0';
+		code = add_text(out, kept, text, depth, error);
+	}
+	free(text);
+	return code;
+}
+
+enum code include_read(const char *path, struct included *out, struct error *error)
+{
+	out->file_count = out->origin_count = out->line_count = 0;
+	out->length = 0;
+	out->text[0] = '\0';
+	return add_file(out, path, 0, error);
+}
+
+/* Generates a random digest_key, which roles that run the same program need. */
+static void make_digest_key(struct sheet *sheet)
+{
+	uint8_t random[CONFIG_DIGEST_KEY_BYTES / 2];
+	if (sodium_init() < 0)
+		return;
+	randombytes_buf(random, sizeof random);
+	(void)sodium_bin2hex(sheet->digest_key, sizeof sheet->digest_key, random, sizeof random);
+}
+
+/* --- import keepalived */
+
+struct work {
+	struct keepalived import;
+	struct included texts[MEMBERS_MAX];
+	struct keepalived_source sources[MEMBERS_MAX];
+};
+
+static void print(void *context, const char *text, size_t length)
+{
+	(void)context;
+	(void)fwrite(text, 1, length, stdout);
+}
+
+static enum code import_files(struct work *work, const struct options *options, struct error *error)
+{
+	enum code code = CODE_OK;
+	for (int i = 0; i < options->operand_count && code == CODE_OK; i++) {
+		struct included *text = &work->texts[i];
+		code = include_read(options->operands[i], text, error);
+		work->sources[i] = (struct keepalived_source){options->operands[i], text->text,
+		                                              text->origin_count, text->origins};
+	}
+	if (code == CODE_OK)
+		code = keepalived_read(&work->import, work->sources,
+		                       (unsigned)options->operand_count, error);
+	return code == CODE_OK ? keepalived_translate(&work->import, error) : code;
+}
+
+static enum exit_code run_import_keepalived(const struct options *options)
+{
+	struct work *work = calloc(1, sizeof *work);
+	struct error error;
+	if (work == NULL)
+		return command_fail(options, "out of memory");
+	make_digest_key(&work->import.sheet);
+	/* If the name service fails, the scripts must not end up as root's. */
+	work->import.has_script_user =
+	    platform_user(KEEPALIVED_SCRIPT_USER, &(struct user){0}, NULL) != CODE_NOT_FOUND;
+	const enum code code = import_files(work, options, &error);
+	if (code == CODE_OK)
+		sheet_write(&work->import.sheet, &(struct sink){.write = print});
+	else
+		(void)command_fail(options, "%s", error.text);
+	keepalived_free(&work->import);
+	free(work);
+	return code == CODE_OK ? EXIT_DONE : EXIT_REFUSED;
+}
+
+/* --- import wsfc */
+
+struct wsfc_work {
+	struct wsfc wsfc;
+	struct import import;
+	uint8_t bytes[WSFC_FILE_BYTES];
+};
+
+static enum code import_file(struct wsfc_work *work, const char *path, struct error *error)
+{
+	size_t length;
+	enum code code = strcmp(path, "-") == 0
+	                     ? file_read_input(work->bytes, sizeof work->bytes, &length, error)
+	                     : file_read(path, work->bytes, sizeof work->bytes, &length, error);
+	if (code != CODE_OK)
+		return code;
+	code = wsfc_read(work->bytes, length, &work->wsfc, error);
+	if (code == CODE_OK)
+		code = import_wsfc(&work->import, &work->wsfc, error);
+	return code == CODE_OK ? code : error_wrap(error, "%s", path);
+}
+
+static enum exit_code run_import_wsfc(const struct options *options)
+{
+	struct wsfc_work *work = calloc(1, sizeof *work);
+	struct error error;
+	if (work == NULL)
+		return command_fail(options, "out of memory");
+	make_digest_key(&work->import.sheet);
+	const enum code code = import_file(work, options->operands[0], &error);
+	if (code == CODE_OK)
+		sheet_write(&work->import.sheet, &(struct sink){.write = print});
+	else
+		(void)command_fail(options, "%s", error.text);
+	wsfc_free(&work->wsfc);
+	free(work);
+	return code == CODE_OK ? EXIT_DONE : EXIT_REFUSED;
+}
+
+const struct subcommand command_import_keepalived = {
+    .name = "import keepalived",
+    .operands = "FILE...",
+    .least = 1,
+    .most = MEMBERS_MAX,
+    .run = run_import_keepalived,
+    .summary = "convert a keepalived configuration and print it",
+    .details =
+	"FILE is the keepalived.conf of a host; give those of all hosts if you have them. What has "
+	"no equivalent is listed at the end, with what to do instead. Changes nothing.",
+};
+
+const struct subcommand command_import_wsfc = {
+    .name = "import wsfc",
+    .operands = "FILE",
+    .least = 1,
+    .most = 1,
+    .run = run_import_wsfc,
+    .summary = "convert a Windows cluster's export and print it",
+    .details =
+	"FILE is the output of export-wsfc.ps1 on the Windows cluster; - is standard input. What "
+	"has no equivalent is listed at the end, with what to do instead. Changes nothing.",
+};

@@ -1,0 +1,281 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Builds the text of an imported configuration, and its names. The buffers have a fixed size: a
+ * larger configuration could not be loaded anyway.
+ */
+#include "tools/import/output/sheet.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "config/text.h"
+
+/* --- names, with the characters that value_identifier accepts */
+
+static bool is_letter_or_digit(char c)
+{
+	return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+}
+
+static void make(const char *source, bool is_small, char out[NAME_BYTES])
+{
+	size_t used = 0;
+	for (const char *at = source; *at != '\0' && used < NAME_BYTES - 1; at++) {
+		const bool is_kept =
+		    is_letter_or_digit(*at) || (used > 0 && strchr("-_.@", *at) != NULL);
+		if (is_kept)
+			out[used++] =
+			    (char)(is_small && *at >= 'A' && *at <= 'Z' ? *at - 'A' + 'a' : *at);
+		else if (used > 0 && out[used - 1] != '-')
+			out[used++] = '-';
+	}
+	while (used > 0 && out[used - 1] == '-')
+		used--;
+	out[used] = '\0';
+	if (used == 0)
+		memcpy(out, "unnamed", sizeof "unnamed");
+}
+
+static bool is_taken(const struct names *names, const char *name)
+{
+	for (unsigned i = 0; i < names->count; i++)
+		if (strcmp(names->items[i], name) == 0)
+			return true;
+	return false;
+}
+
+static const char *add_name(struct names *names, const char *source, bool is_small)
+{
+	char base[NAME_BYTES], number[12];
+	if (names->count == NAMES_MAX)
+		return NULL;
+	char *name = names->items[names->count];
+	make(source, is_small, base);
+	memcpy(name, base, NAME_BYTES);
+	for (unsigned i = 2; is_taken(names, name); i++) {
+		const int length = snprintf(number, sizeof number, "-%u", i);
+		(void)snprintf(name, NAME_BYTES, "%.*s%s", NAME_BYTES - 1 - length, base, number);
+	}
+	names->count++;
+	return name;
+}
+
+const char *names_add(struct names *names, const char *source)
+{
+	return add_name(names, source, false);
+}
+
+const char *names_add_small(struct names *names, const char *source)
+{
+	return add_name(names, source, true);
+}
+
+enum { COMMENT_BYTES = CONFIG_LINE_BYTES - 16, KEY_WIDTH = 13 };
+
+struct buffer {
+	char *bytes;
+	size_t size, *length;
+};
+
+static struct buffer text_of(struct sheet *sheet)
+{
+	return (struct buffer){sheet->text, sizeof sheet->text, &sheet->length};
+}
+
+static struct buffer remarks_of(struct sheet *sheet)
+{
+	return (struct buffer){sheet->remarks, sizeof sheet->remarks, &sheet->remarks_length};
+}
+
+/* Appends text to a buffer. After an overflow, nothing more is added. */
+static void add(const struct buffer *buffer, const char *text, size_t length)
+{
+	const size_t left = buffer->size - *buffer->length;
+	if (length >= left) {
+		*buffer->length = buffer->size;
+		return;
+	}
+	memcpy(buffer->bytes + *buffer->length, text, length);
+	*buffer->length += length;
+}
+
+static void add_text(const struct buffer *buffer, const char *text)
+{
+	add(buffer, text, strlen(text));
+}
+
+/* Returns how much of the text fits into `columns`, breaking at a blank if there is one. */
+static size_t line_of(const char *text, size_t columns)
+{
+	size_t end = columns;
+	if (strlen(text) <= columns)
+		return strlen(text);
+	while (end > 0 && text[end] != ' ')
+		end--;
+	return end > 0 ? end : strcspn(text, " ");
+}
+
+static void add_comment(const struct buffer *buffer, const char *first, const char *other,
+                        char *text)
+{
+	plain_make(text);
+	for (const char *begin = first; *text != '\0'; begin = other) {
+		const size_t length = line_of(text, SHEET_COLUMNS - strlen(begin));
+		add_text(buffer, begin);
+		add(buffer, text, length);
+		add_text(buffer, "\n");
+		text += length;
+		text += strspn(text, " ");
+	}
+}
+
+void sheet_comment(struct sheet *sheet, const char *format, ...)
+{
+	const struct buffer buffer = text_of(sheet);
+	char text[COMMENT_BYTES];
+	va_list arguments;
+	va_start(arguments, format);
+	(void)vsnprintf(text, sizeof text, format, arguments);
+	va_end(arguments);
+	add_comment(&buffer, "; ", "; ", text);
+}
+
+void sheet_verbatim(struct sheet *sheet, const char *format, ...)
+{
+	const struct buffer buffer = text_of(sheet);
+	char text[COMMENT_BYTES];
+	va_list arguments;
+	va_start(arguments, format);
+	(void)vsnprintf(text, sizeof text, format, arguments);
+	va_end(arguments);
+	plain_make(text);
+	add_text(&buffer, "; ");
+	add_text(&buffer, text);
+	add_text(&buffer, "\n");
+}
+
+void sheet_gap(struct sheet *sheet)
+{
+	const struct buffer buffer = text_of(sheet);
+	add_text(&buffer, "\n");
+}
+
+void sheet_section(struct sheet *sheet, const char *kind, const char *name)
+{
+	const struct buffer buffer = text_of(sheet);
+	add_text(&buffer, "[");
+	add_text(&buffer, kind);
+	add_text(&buffer, *name != '\0' ? " " : "");
+	add_text(&buffer, name);
+	add_text(&buffer, "]\n");
+}
+
+void sheet_key(struct sheet *sheet, const char *key, const char *format, ...)
+{
+	const struct buffer buffer = text_of(sheet);
+	char start[64], value[CONFIG_LINE_BYTES];
+	va_list arguments;
+	va_start(arguments, format);
+	(void)vsnprintf(value, sizeof value, format, arguments);
+	va_end(arguments);
+	(void)snprintf(start, sizeof start, "%-*s = ", KEY_WIDTH, key);
+	add_text(&buffer, start);
+	add_text(&buffer, value);
+	add_text(&buffer, "\n");
+}
+
+void sheet_cluster(struct sheet *sheet, const char *name)
+{
+	sheet_section(sheet, "cluster", "");
+	sheet_key(sheet, "name", "%s", name);
+	sheet_key(sheet, "digest_key", "%s ; random; as secret as the commands in this file",
+	          sheet->digest_key[0] != '\0' ? sheet->digest_key : "<32 hexadecimal digits>");
+}
+
+static void add_remark(struct sheet *sheet, const char *first, const char *other, char *text)
+{
+	const struct buffer buffer = remarks_of(sheet);
+	const size_t before = sheet->remarks_length;
+	if (sheet->remarks_left_out == 0)
+		add_comment(&buffer, first, other, text);
+	if (sheet->remarks_left_out > 0 || sheet->remarks_length == buffer.size) {
+		sheet->remarks_length = before;
+		sheet->remarks_left_out++;
+	}
+}
+
+void sheet_remark(struct sheet *sheet, const char *format, ...)
+{
+	char text[COMMENT_BYTES];
+	va_list arguments;
+	va_start(arguments, format);
+	(void)vsnprintf(text, sizeof text, format, arguments);
+	va_end(arguments);
+	add_remark(sheet, "; - ", ";   ", text);
+}
+
+void sheet_remark_more(struct sheet *sheet, char *text)
+{
+	add_remark(sheet, ";     ", ";         ", text);
+}
+
+static void reverse(char *begin, char *end)
+{
+	while (end - begin > 1) {
+		const char first = *begin;
+		*begin++ = *--end;
+		*end = first;
+	}
+}
+
+/* Rotates the remarks in place, by three reversals. */
+void sheet_make_urgent(struct sheet *sheet, size_t from)
+{
+	char *begin = sheet->remarks + sheet->urgent_length;
+	char *end = sheet->remarks + sheet->remarks_length;
+	if (from == sheet->remarks_length)
+		return;
+	reverse(begin, sheet->remarks + from);
+	reverse(sheet->remarks + from, end);
+	reverse(begin, end);
+	sheet->urgent_length += sheet->remarks_length - from;
+}
+
+static void write_text(const struct sink *sink, const char *text)
+{
+	sink->write(sink->context, text, strlen(text));
+}
+
+void sheet_write(const struct sheet *sheet, const struct sink *sink)
+{
+	char last[64];
+	sink->write(sink->context, sheet->text, sheet->length);
+	if (sheet->remarks_length == 0)
+		return;
+	write_text(sink, "\n; What has no equivalent here, and what to do instead:\n;\n");
+	sink->write(sink->context, sheet->remarks, sheet->remarks_length);
+	(void)snprintf(last, sizeof last, "; - %u more remarks are omitted for lack of room\n",
+	               sheet->remarks_left_out);
+	if (sheet->remarks_left_out > 0)
+		write_text(sink, last);
+}
+
+bool sheet_is_whole(const struct sheet *sheet)
+{
+	return sheet->length < sizeof sheet->text;
+}
+
+bool sheet_can_hold(const char *value)
+{
+	char plain[CONFIG_LINE_BYTES / 2];
+	const size_t length = strlen(value);
+	for (const char *at = strchr(value, ';'); at != NULL; at = strchr(at + 1, ';'))
+		if (at == value || at[-1] == ' ' || at[-1] == '\t')
+			return false;
+	if (length >= sizeof plain)
+		return false;
+	memcpy(plain, value, length + 1);
+	plain_make(plain);
+	return strcmp(plain, value) == 0;
+}

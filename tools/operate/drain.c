@@ -1,0 +1,338 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * `failoverd drain` and `failoverd resume`: a node gives up its roles before maintenance, and may
+ * get them back after it. Each role is moved as by `failoverd move --wait`, one after the other.
+ * A drain is planned as a whole before the node is paused, and undone if a move fails.
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "tools/client/client.h"
+#include "tools/client/document.h"
+#include "tools/client/turns.h"
+#include "tools/commands.h"
+#include "tools/operate/copies.h"
+#include "tools/operate/move.h"
+#include "tools/operate/procedure.h"
+#include "tools/operate/submit.h"
+
+static const struct cli_option keep_roles_option = {
+    .name = "--keep-roles", .help = "only pause the node; do not move its roles"};
+static const struct cli_option failback_option = {
+    .name = "--failback", .help = "also move back the roles that list this node first"};
+
+static bool is_leader(const cJSON *role)
+{
+	return json_string(role, "with", NULL) == NULL;
+}
+
+/* Returns whether the role runs with another role's replica. Such a role moves by itself when the
+ * copies change. */
+static bool is_with_replica(const cJSON *role)
+{
+	return json_string(role, "with_replica", NULL) != NULL;
+}
+
+/* --- drain */
+
+/* Sets *is_paused for the node. Prints a message and returns EXIT_REFUSED if the name is not a
+ * node's, or if the node is down. */
+static enum exit_code look_up(const struct options *options, const char *node, bool *is_paused)
+{
+	cJSON *status = NULL;
+	enum exit_code result = client_status(options, &status);
+	const cJSON *member = json_named(json_get(status, "members"), node);
+
+	*is_paused = json_is(member, "paused");
+	if (result == EXIT_DONE && !json_equals(member, "kind", "node")) {
+		(void)fprintf(stderr,
+		              "failoverd: drain: unknown node %s; `failoverd status` lists them\n",
+		              node);
+		result = EXIT_REFUSED;
+	} else if (result == EXIT_DONE && !turns_is_up(member)) {
+		(void)fprintf(stderr,
+		              "failoverd: drain: node %s is %s, and cannot be paused from here\n",
+		              node, json_string(member, "state", "?"));
+		result = EXIT_REFUSED;
+	}
+	cJSON_Delete(status);
+	return result;
+}
+
+static enum exit_code refuse(void)
+{
+	(void)fflush(stdout); /* flush, so that a pipe gets the plan before the refusal */
+	(void)fputs("failoverd: drain: refused; nothing was changed. To move only the roles that "
+	            "can move, use `failoverd drain --keep-roles` and `failoverd move`\n",
+	            stderr);
+	return EXIT_REFUSED;
+}
+
+/* Plans the drain again after the pause, since the node may have acquired a role meanwhile. Prints
+ * the plan if it has changed, and refuses if the drain is no longer possible. */
+static enum exit_code plan_again(struct procedure *procedure, const struct options *options)
+{
+	cJSON *announced = procedure->plan;
+
+	procedure->plan = NULL;
+	enum exit_code result = procedure_plan(procedure, options, "drain");
+	const bool is_possible = procedure_judge(procedure) < PROCEDURE_UNCERTAIN;
+
+	if (result == EXIT_DONE && !cJSON_Compare(announced, procedure->plan, true)) {
+		(void)puts("the plan has changed since the node was paused; the new plan is:");
+		(void)procedure_print(procedure, stdout);
+	}
+	cJSON_Delete(announced);
+	return result == EXIT_DONE && !is_possible ? refuse() : result;
+}
+
+/* Moves a role that runs with a replica. If the drain has just stopped the primary on this node,
+ * the role leaves by itself and refuses the move, so only the result counts. */
+static enum exit_code move_with_replica(const struct options *options,
+                                        const struct move_order *order)
+{
+	const struct control_request request = {.action = "move",
+	                                        .role = order->role,
+	                                        .node = order->target,
+	                                        .limit = options->timeout};
+	cJSON *answer = NULL;
+	enum exit_code result = client_fetch(options, &request, &answer);
+
+	if (result == EXIT_DONE)
+		result = procedure_await(options, order->role, options->operands[0], order->target);
+	if (result == EXIT_DONE)
+		(void)printf("%s has left %s\n", order->role, options->operands[0]);
+	else if (answer != NULL && !json_is(answer, "ok"))
+		(void)client_print("drain", answer);
+	cJSON_Delete(answer);
+	return result;
+}
+
+/* Releases a role that has no other node to go to. The role stays down while this node is
+ * paused. */
+static enum exit_code vacate(const struct options *options, const char *role)
+{
+	const struct control_request request = {
+	    .action = "move", .role = role, .limit = options->timeout, .vacates = true};
+	cJSON *answer = NULL;
+	enum exit_code result = client_fetch(options, &request, &answer);
+
+	if (result == EXIT_DONE && !json_is(answer, "ok"))
+		result = client_print("drain", answer);
+	cJSON_Delete(answer);
+	if (result == EXIT_DONE)
+		result = procedure_await_release(options, role, options->operands[0]);
+	if (result == EXIT_DONE)
+		(void)printf("%s has left %s\n", role, options->operands[0]);
+	return result;
+}
+
+/* Moves the node's roles one by one until a move fails. Counts in *tried how many roles of the plan
+ * were handled. */
+static enum exit_code move_all(const struct options *options, const cJSON *roles, int *tried)
+{
+	enum exit_code result = EXIT_DONE;
+
+	while (result == EXIT_DONE && *tried < cJSON_GetArraySize(roles)) {
+		const cJSON *role = cJSON_GetArrayItem(roles, (*tried)++);
+		const struct move_order order = {.role = json_string(role, "name", "?"),
+		                                 .target = json_string(role, "next", NULL),
+		                                 .is_step = true};
+
+		if (!json_equals(role, "owner", options->operands[0]) || !is_leader(role))
+			continue;
+		(void)printf("%s:\n", order.role);
+		if (json_is(role, "gives_way"))
+			result = vacate(options, order.role);
+		else
+			result = (is_with_replica(role) ? move_with_replica
+			                                : move_and_wait)(options, &order);
+	}
+	return result;
+}
+
+/* Moves a role back to the node that it had in `before`, the status at the start of the drain. */
+static void return_role(const struct options *options, const cJSON *role, const cJSON *before)
+{
+	const char *name = json_string(role, "name", "?");
+
+	if (!is_leader(role) || is_with_replica(role) || !procedure_moves(role))
+		return;
+	procedure_recover(options, name);
+	if (procedure_await(options, name, NULL, NULL) == EXIT_DONE)
+		(void)move_back(options, name, json_string(role, "owner", "?"),
+		                json_is(json_named(json_get(before, "roles"), name), "placed"));
+}
+
+/* Undoes a drain: resumes the node and moves back the roles that left it, in reverse order, and
+ * then the roles that had made room for them. */
+static void undo(const struct options *options, const cJSON *roles, int tried, const cJSON *before)
+{
+	const char *node = options->operands[0];
+	const cJSON *role;
+	bool is_paused;
+
+	client_await_worker(options); /* wait: a local reload may have caused the failure */
+	if (look_up(options, node, &is_paused) == EXIT_DONE && !is_paused)
+		return;
+	(void)fputs("failoverd: drain: failed; undoing it\n", stderr);
+	if (client_command(options, "resume", NULL, node) != EXIT_DONE) {
+		(void)fprintf(
+		    stderr, "failoverd: drain: %s may still be paused: run `failoverd resume %s`\n",
+		    node, node);
+		return;
+	}
+	for (int i = tried; i-- > 0;)
+		if (json_equals(cJSON_GetArrayItem(roles, i), "owner", node))
+			return_role(options, cJSON_GetArrayItem(roles, i), before);
+	cJSON_ArrayForEach(role, roles)
+	{
+		if (tried > 0 && !json_equals(role, "owner", node))
+			return_role(options, role, before);
+	}
+}
+
+static enum exit_code carry_out(struct procedure *procedure, const struct options *options,
+                                bool was_paused)
+{
+	cJSON *before = NULL;
+	enum exit_code result = client_status(options, &before);
+	int tried = 0;
+
+	if (result == EXIT_DONE)
+		result = client_command(options, "pause", NULL, options->operands[0]);
+	if (result == EXIT_DONE)
+		result = plan_again(procedure, options);
+	if (result == EXIT_DONE)
+		result = move_all(options, json_get(procedure->plan, "roles"), &tried);
+	if (result != EXIT_DONE && !was_paused)
+		undo(options, json_get(procedure->plan, "roles"), tried, before);
+	cJSON_Delete(before);
+	return result;
+}
+
+static enum exit_code run_drain(const struct options *options)
+{
+	const char *node = options->operands[0];
+	struct procedure procedure = {.target = options->operands[1]};
+	const struct control_request pause = {
+	    .action = "pause", .node = node, .limit = options->timeout, .keeps_roles = true};
+	bool was_paused;
+
+	if (option_is_set(options, &keep_roles_option))
+		return procedure.target != NULL || options->dry_run
+		           ? command_misused(options,
+		                             "--keep-roles takes neither TARGET nor --dry-run")
+		           : client_request(options, &pause);
+	if (procedure.target != NULL && strcmp(procedure.target, node) == 0) {
+		(void)fprintf(stderr, "failoverd: drain: the target must be a node other than %s\n",
+		              node);
+		return EXIT_REFUSED;
+	}
+	enum exit_code result = look_up(options, node, &was_paused);
+
+	if (result == EXIT_DONE && !procedure_can_pause(options, "drain", node))
+		result = EXIT_REFUSED;
+	procedure_add_step(&procedure, node);
+	if (result == EXIT_DONE)
+		result = procedure_plan_patiently(&procedure, options, "drain");
+	if (result == EXIT_DONE && procedure_print(&procedure, stdout) == 0)
+		(void)printf("%s owns no role\n", node);
+	if (result == EXIT_DONE)
+		copies_warn_of_last(options, node);
+	if (result == EXIT_DONE && procedure_judge(&procedure) >= PROCEDURE_UNCERTAIN)
+		result = refuse();
+	if (result == EXIT_DONE && !options->dry_run)
+		result = carry_out(&procedure, options, was_paused);
+	procedure_clear(&procedure);
+	return result;
+}
+
+/* --- resume */
+
+static bool is_away_from_home(const cJSON *role, const char *node)
+{
+	const cJSON *first = cJSON_GetArrayItem(json_get(role, "nodes"), 0);
+
+	return json_string(role, "owner", NULL) != NULL && !json_equals(role, "owner", node) &&
+	       is_leader(role) && !is_with_replica(role) && json_equals(first, "member", node);
+}
+
+/* Returns the role's penalty on the node, including the penalties of the roles that follow it. */
+static double penalty_on(const cJSON *status, const cJSON *role, const char *node)
+{
+	double sum = json_double(view_node(role, node), "penalty");
+	const cJSON *other;
+
+	cJSON_ArrayForEach(other, json_get(status, "roles"))
+	{
+		if (json_equals(other, "with", json_string(role, "name", "?")) &&
+		    !json_equals(other, "wanted", "stopped"))
+			sum += penalty_on(status, other, node);
+	}
+	return sum;
+}
+
+static enum exit_code fail_back(const struct options *options, const char *node)
+{
+	cJSON *status = NULL;
+	const cJSON *role;
+	enum exit_code result = client_status(options, &status);
+
+	role_order_apply(status, ORDER_PRIORITY);
+	cJSON_ArrayForEach(role, json_get(status, "roles"))
+	{
+		const char *name = json_string(role, "name", "?"),
+			   *owner = json_string(role, "owner", "");
+
+		if (!is_away_from_home(role, node))
+			continue;
+		if (penalty_on(status, role, node) > penalty_on(status, role, owner))
+			(void)printf("%s stays on %s, which has a lower penalty for failing probes "
+			             "than the resumed node\n",
+			             name, owner);
+		else if (move_back(options, name, node, true) != EXIT_DONE)
+			result = EXIT_REFUSED;
+	}
+	cJSON_Delete(status);
+	return result;
+}
+
+static enum exit_code run_resume(const struct options *options)
+{
+	const char *node = options->operands[0];
+	const bool fails_back = option_is_set(options, &failback_option);
+	const struct control_request request = {.action = "resume",
+	                                        .node = node,
+	                                        .limit = options->timeout,
+	                                        .returns = fails_back && options->dry_run};
+	const enum exit_code result = submit_request(options, &request);
+
+	return result == EXIT_DONE && fails_back && !options->dry_run ? fail_back(options, node)
+	                                                              : result;
+}
+
+const struct subcommand command_drain = {
+    .name = "drain",
+    .operands = "NODE [TARGET]",
+    .least = 1,
+    .most = 2,
+    .options = {&keep_roles_option, &option_dry_run, CLIENT_OPTIONS},
+    .run = run_drain,
+    .summary = "pause a node and move its roles away",
+    .details = "Moves each role to TARGET or to its best other node, highest priority first; "
+	       "--timeout applies to each. A paused node acquires no roles until it is resumed, "
+	       "even after a restart, but continues to vote.\nExit code 1: a role cannot move, and "
+	       "the drain was refused or undone.",
+};
+
+const struct subcommand command_resume = {
+    .name = "resume",
+    .operands = "NODE",
+    .least = 1,
+    .most = 1,
+    .options = {&failback_option, &option_dry_run, CLIENT_OPTIONS},
+    .run = run_resume,
+    .summary = "allow a drained node to acquire roles again",
+    .details = "Without --failback, only roles that have failback configured move back.",
+};

@@ -1,0 +1,365 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The first start after `init` or `join`, and the wait for a healthy cluster. A member that has not
+ * started is as silent as one behind a firewall; a port is known to be closed only if a third
+ * member hears the peer.
+ */
+#include "tools/setup/first_start.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "daemon/io/wait.h"
+#include "daemon/main/host.h"
+#include "daemon/main/options.h"
+#include "daemon/platform/files.h"
+#include "daemon/platform/installation.h"
+#include "daemon/platform/platform.h"
+#include "daemon/state/versions.h"
+#include "tools/client/client.h"
+#include "tools/client/document.h"
+#include "tools/client/gather.h"
+#include "tools/client/prompt.h"
+#include "tools/client/settled.h"
+#include "tools/client/transport.h"
+
+const struct cli_option start_option = {.name = "--start",
+                                        .help = "afterwards, check this host and start the daemon"};
+const struct cli_option no_wait_option = {.name = "--no-wait",
+                                          .help = "with --start: do not wait for the cluster"};
+const struct cli_option name_option = {
+    .name = "--name",
+    .value = "NAME",
+    .help = "name of this host in the cluster (default: its host name)"};
+const struct cli_option address_option = {
+    .name = "--address", .value = "ADDRESS,...", .help = "where the other members reach this host"};
+const struct cli_option listen_option = {.name = "--listen-on",
+                                         .value = "ADDRESS,...",
+                                         .help = "local addresses to which a NAT maps --address"};
+
+enum {
+	POLL_MS = 250,
+	LIMIT_MS = 60000,
+	STARTUP_MS = 15000, /* the time for the other hosts to check themselves and start */
+	ANSWER_MS = 2000,
+};
+
+struct wait {
+	const struct options *options;
+	const char *caller;
+	const struct config *config;
+	cJSON *status; /* owned */
+};
+
+static bool is_in_state(const cJSON *member, const char *state)
+{
+	return json_equals(member, "state", state);
+}
+
+static bool is_peer(const cJSON *member)
+{
+	return !is_in_state(member, "self") && !view_is_passive(member);
+}
+
+/* Returns whether this member has a quorum and may vote. A member without state gives no vote
+ * before it has heard enough of the others. */
+static bool has_quorum(const cJSON *status)
+{
+	return json_is(json_get(status, "quorum"), "seen") && !json_is(status, "relearning");
+}
+
+static bool is_open(const cJSON *member, const cJSON *path)
+{
+	return is_in_state(member, "up") && json_is(path, "heard");
+}
+
+static bool hears_all(const cJSON *status)
+{
+	const cJSON *member, *path;
+
+	cJSON_ArrayForEach(member, json_get(status, "members"))
+	{
+		cJSON_ArrayForEach(path, json_get(member, "paths"))
+		{
+			if (is_peer(member) && !is_open(member, path))
+				return false;
+		}
+	}
+	return true;
+}
+
+/* Returns whether any answering member, this one included, has two-way contact with `name`. */
+static bool is_up_anywhere(const cJSON *answers, const char *name)
+{
+	const cJSON *answer;
+
+	cJSON_ArrayForEach(answer, json_get(answers, "members"))
+	{
+		const cJSON *members = json_get(json_get(answer, "document"), "members");
+
+		if (is_in_state(json_named(members, name), "up"))
+			return true;
+	}
+	return false;
+}
+
+struct end {
+	const char *name, *address;
+};
+
+static void print_closed(const struct wait *wait, struct end from, struct end to, bool is_running)
+{
+	const struct setup *setup = &wait->config->setup;
+	const uint8_t index = setup_member_of(setup, name_id(to.name));
+
+	(void)fprintf(stderr, "failoverd: %s: member %s does not hear %s: ", wait->caller, to.name,
+	              from.name);
+	if (!is_running)
+		(void)fprintf(stderr,
+		              "the daemon of %s is not running with this configuration yet, or ",
+		              from.name);
+	(void)fprintf(stderr,
+	              "UDP port %u is closed from %s (%s) to %s (%s); open it both ways, in the "
+	              "firewalls of both hosts and between them\n",
+	              index == NO_MEMBER ? 0u : wait->config->members[index].port, from.name,
+	              from.address, to.name, to.address);
+}
+
+static void print_member(const struct wait *wait, const cJSON *member, const cJSON *answers)
+{
+	const char *name = json_string(member, "name", "?");
+	const cJSON *path;
+
+	if (is_in_state(member, "never-heard") &&
+	    cJSON_GetArraySize(json_get(member, "refused")) > 0) {
+		(void)fprintf(stderr,
+		              "failoverd: %s: datagrams from member %s arrive, but are refused: "
+		              "see `failoverd status %s`\n",
+		              wait->caller, name, name);
+		return;
+	}
+	cJSON_ArrayForEach(path, json_get(member, "paths"))
+	{
+		const struct end here = {json_string(wait->status, "self", "?"),
+		                         json_string(path, "here", "?")};
+		const struct end there = {name, json_string(path, "there", "?")};
+
+		if (!json_is(path, "heard"))
+			print_closed(wait, there, here,
+			             is_in_state(member, "one-way") ||
+			                 is_up_anywhere(answers, name));
+		else if (!is_open(member, path))
+			print_closed(wait, here, there, true);
+	}
+}
+
+static void print_unheard(const struct wait *wait)
+{
+	const struct gather_question question = {wait->caller, "status", NULL, span_ms(ANSWER_MS)};
+	cJSON *answers = NULL;
+	const cJSON *member;
+	struct error error;
+
+	(void)gather_quietly(wait->options->run_dir, &question, &answers, &error);
+	cJSON_ArrayForEach(member, json_get(wait->status, "members"))
+	{
+		if (is_peer(member))
+			print_member(wait, member, answers);
+	}
+	cJSON_Delete(answers);
+}
+
+static bool is_complete(const cJSON *status)
+{
+	return status_is_settled(status) && !json_is(status, "degraded") && hears_all(status);
+}
+
+/* Polls the status until the cluster is complete or time runs out, and leaves the last status in
+ * `wait`. */
+static enum exit_code poll_status(struct wait *wait)
+{
+	const struct options *options = wait->options;
+	const struct instant began = platform_now();
+	struct instant advise_at = instant_plus(began, span_ms(STARTUP_MS));
+	struct instant until =
+	    instant_plus(began, options->has_timeout ? options->timeout : span_ms(LIMIT_MS));
+
+	for (;;) {
+		cJSON_Delete(wait->status);
+		const enum exit_code result = client_status(options, &wait->status);
+		const struct instant now = platform_now();
+
+		if (result != EXIT_DONE || is_complete(wait->status) || !wait_again(until, POLL_MS))
+			return result;
+		if (status_is_settled(wait->status)) {
+			until = instant_earlier(until, instant_plus(now, span_ms(STARTUP_MS)));
+		} else if (!has_quorum(wait->status) && instant_reached(now, advise_at)) {
+			print_unheard(wait);
+			(void)fputs(
+			    "Still waiting for a quorum; Ctrl-C leaves the daemon running\n",
+			    stderr);
+			advise_at = INSTANT_NEVER;
+		}
+	}
+}
+
+static enum exit_code print_health(const struct wait *wait)
+{
+	const bool is_healthy = json_is(wait->status, "healthy");
+	const cJSON *reason;
+
+	if (is_healthy && !json_is(wait->status, "degraded")) {
+		(void)puts("The cluster is healthy; `failoverd status` shows it");
+		return EXIT_DONE;
+	}
+	(void)fflush(stdout);
+	cJSON_ArrayForEach(reason, json_get(wait->status, is_healthy ? "risks" : "problems"))
+	{
+		if (cJSON_IsString(reason))
+			(void)fprintf(stderr, "failoverd: %s: %s\n", wait->caller,
+			              reason->valuestring);
+	}
+	(void)fprintf(stderr, "failoverd: %s: the cluster is %s: see `failoverd status`\n",
+	              wait->caller, is_healthy ? "degraded" : "not healthy yet");
+	return is_healthy ? EXIT_DONE : EXIT_UNHEALTHY;
+}
+
+static enum exit_code print_result(const struct wait *wait)
+{
+	const cJSON *quorum = json_get(wait->status, "quorum");
+	const double heard = json_double(quorum, "voters_heard");
+	const double total = json_double(quorum, "voters_total");
+
+	if (!hears_all(wait->status))
+		print_unheard(wait);
+	if (has_quorum(wait->status)) {
+		(void)printf("There is a quorum: %.0f of %.0f voters\n", heard, total);
+		return print_health(wait);
+	}
+	(void)fprintf(stderr, "failoverd: %s: no quorum yet: ", wait->caller);
+	if (json_string(json_get(wait->status, "generation"), "cluster_id", NULL) == NULL)
+		(void)fputs("this host has not been admitted to the cluster, and a new cluster "
+		            "begins only when all its members reach each other",
+		            stderr);
+	else
+		(void)fprintf(stderr, "%.0f of %.0f voters are reachable", heard, total);
+	(void)fputs(". The daemon keeps trying: see `failoverd status`\n", stderr);
+	return EXIT_UNHEALTHY;
+}
+
+/* Blocks until the cluster is healthy and this member hears all others on every path; only briefly
+ * if it is merely degraded, and never longer than --timeout or a minute. Names each port that seems
+ * closed. EXIT_UNHEALTHY: there is no quorum, or a role is not up. `caller` is for messages. */
+static enum exit_code await_cluster(const struct options *options, const char *caller)
+{
+	struct options quiet = *options;
+	struct wait wait = {.options = options, .caller = caller};
+	struct host *host = NULL;
+
+	quiet.only_errors = true;
+	enum exit_code result = host_open(&host, &quiet);
+	if (result == EXIT_DONE) {
+		(void)puts("The daemon is running; waiting until the cluster is healthy");
+		(void)fflush(stdout);
+		wait.config = &host->config;
+		result = poll_status(&wait);
+	}
+	if (result == EXIT_DONE)
+		result = print_result(&wait);
+	cJSON_Delete(wait.status);
+	host_close(host);
+	return result;
+}
+
+/* --- the two commands that an administrator would run, with their output */
+
+enum code first_start_is_possible(const struct options *options, struct error *error)
+{
+	const struct platform_places *places = platform_places();
+
+	if (option_is_set(options, &start_option) &&
+	    (strcmp(options->config, places->config) != 0 ||
+	     strcmp(options->key, places->key) != 0))
+		return error_set(error, CODE_INVALID,
+		                 "--start works only with the default paths, since the service "
+		                 "reads %s and %s; omit --config and --key",
+		                 places->config, places->key);
+	return config_file_is_missing(options->config, error);
+}
+
+enum code first_start_listen(const struct options *options, struct join_guest *self,
+                             struct error *error)
+{
+	const char *text = option_text(options, &listen_option);
+	struct join_guest local;
+
+	if (text == NULL)
+		return CODE_OK;
+	const enum code code = answer_addresses(text, &local, error);
+
+	if (code != CODE_OK)
+		return code;
+	if (local.address_count != self->address_count)
+		return error_set(error, CODE_INVALID,
+		                 "--listen-on needs --address, with the same number of addresses");
+	self->listen_count = local.address_count;
+	memcpy(self->listen, local.addresses, local.address_count * sizeof *self->listen);
+	return CODE_OK;
+}
+
+bool first_start_is_witness_only(const struct options *options)
+{
+	return strcmp(options->config, platform_places()->config) == 0 &&
+	       platform_is_witness_only();
+}
+
+static bool run_start_command(const char *caller)
+{
+	char line[FILE_PATH_BYTES];
+	const char *words[OPERANDS_MAX];
+	struct transport transport = {caller, words, 0};
+
+	(void)snprintf(line, sizeof line, "%s", PLATFORM_START);
+	for (char *word = line; word != NULL && transport.count < OPERANDS_MAX;) {
+		words[transport.count++] = word;
+		word = strchr(word, ' ');
+		if (word != NULL)
+			*word++ = '\0';
+	}
+	return transport_run(&transport, "this host", NULL, NULL, (struct span){0}) == 0;
+}
+
+static bool start(const struct options *options, const char *caller)
+{
+	struct error error;
+	const enum code code = platform_start_service(options->timeout, &error);
+
+	if (code == CODE_UNSUPPORTED)
+		return run_start_command(caller);
+	if (code != CODE_OK)
+		(void)fprintf(stderr, "failoverd: %s: %s\n", caller, error.text);
+	return code == CODE_OK;
+}
+
+enum exit_code first_start(const struct options *options, const char *caller, const char *when)
+{
+	const char *const check[] = {"check", NULL};
+
+	if (!option_is_set(options, &start_option)) {
+		(void)printf("%s: failoverd check%s%s\n", when, PLATFORM_THEN, PLATFORM_START);
+		return EXIT_DONE;
+	}
+	if (transport_run_self(options, options->config, check, NULL, (struct span){0}) ==
+	        EXIT_DONE &&
+	    start(options, caller)) {
+		if (!option_is_set(options, &no_wait_option))
+			return await_cluster(options, caller);
+		(void)puts("The daemon is running; `failoverd status` shows the cluster");
+		return EXIT_DONE;
+	}
+	(void)fprintf(stderr,
+	              "failoverd: %s: this host is a member, but its daemon was not started; fix "
+	              "what is reported above, then: failoverd check%s%s\n",
+	              caller, PLATFORM_THEN, PLATFORM_START);
+	return EXIT_REFUSED;
+}

@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The table of roles in the overview of `failoverd status`.
+ */
+#pragma once
+
+#include <cjson/cJSON.h>
+
+#include "tools/client/paint.h"
+
+/* Prints a blank line, the headings and a line for each role; nothing if there is no role. */
+void role_table_print(const cJSON *status, const struct paint *paint);

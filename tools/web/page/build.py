@@ -1,0 +1,87 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Joins the sources of the page.
+
+usage: build.py embed SOURCE...
+       build.py cockpit DIRECTORY SBINDIR SOURCE...
+
+`embed` prints the C source of site.h: one page with its style and its scripts inside. The policy
+names the digests of both, so that nothing else can run in the page, whatever a name in the cluster
+contains (https://www.w3.org/TR/CSP3/).
+
+`cockpit` writes the three files of the Cockpit plug-in, because the policy of Cockpit allows no
+style and no script inside a page.
+"""
+
+import base64
+import hashlib
+import pathlib
+import sys
+
+POLICY = (
+    "default-src 'none'; connect-src 'self'; img-src data:; style-src {style}; "
+    "script-src {script}; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+)
+
+
+def join(sources):
+    """Returns the page, the style and the script."""
+    page, style, script = (
+        "".join(
+            pathlib.Path(path).read_text(encoding="utf-8")
+            for path in sources
+            if path.endswith(suffix)
+        )
+        for suffix in (".html", ".css", ".js")
+    )
+    return page, style, f'"use strict";\n{script}'
+
+
+def fill(page, **parts):
+    for name, text in parts.items():
+        mark = f"<!-- {name} -->"
+        if page.count(mark) != 1:
+            sys.exit(f"build.py: the page must contain {mark} once")
+        page = page.replace(mark, text)
+    return page
+
+
+def digest(text):
+    return f"'sha256-{base64.b64encode(hashlib.sha256(text.encode()).digest()).decode()}'"
+
+
+def embed(*sources):
+    page, style, script = join(sources)
+    page = fill(page, style=f"<style>{style}</style>", script=f"<script>{script}</script>")
+    data = page.encode() + b"\0"
+    print(
+        '/* Made by the build. */\n#include "tools/web/site.h"\n\n'
+        "static const unsigned char page[] = {"
+    )
+    for start in range(0, len(data), 16):
+        print("\t" + " ".join(f"{byte}," for byte in data[start : start + 16]))
+    print(
+        "};\n\nconst char *dashboard_page(void)\n{\n\treturn (const char *)page;\n}\n\n"
+        'const char *dashboard_policy(void)\n{\n\treturn "'
+        + POLICY.format(style=digest(style), script=digest(script))
+        + '";\n}'
+    )
+
+
+def cockpit(directory, sbindir, *sources):
+    page, style, script = join(sources)
+    files = {
+        "index.html": fill(
+            page,
+            style='<link rel="stylesheet" href="console.css">',
+            script='<script src="../base1/cockpit.js"></script><script src="console.js"></script>',
+        ),
+        "console.css": style,
+        "console.js": script.replace("@sbindir@", sbindir),
+    }
+    for name, text in files.items():
+        pathlib.Path(directory, name).write_text(text, encoding="utf-8")
+
+
+if __name__ == "__main__":
+    {"embed": embed, "cockpit": cockpit}[sys.argv[1]](*sys.argv[2:])
