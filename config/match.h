@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The [match] sections: what is compared between the nodes of a role. The comparison itself is in
- * daemon/observe/match/.
+ * daemon/readiness/match/.
  */
 #pragma once
 

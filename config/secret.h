@@ -8,7 +8,7 @@
  *   - in a URL: the password, a random token, and the path of a webhook;
  *   - the credentials of an HTTP header.
  *
- * The contents of secret files are secrets too, but only the daemon can read them (run/mask.h).
+ * The contents of secret files are secrets too, but only the daemon can read them (child/mask.h).
  */
 #pragma once
 

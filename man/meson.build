@@ -59,7 +59,7 @@ if host_machine.system() != 'windows' and get_option('b_sanitize') == 'none'
     page = import('fs').stem(manual)
     man_pages += custom_target(page, input: manual, output: page, capture: true,
       command: [render, 'man', meson.project_version(), '@INPUT@'],
-      depend_files: files('../daemon/observe/status/status.schema.json'),
+      depend_files: files('../daemon/status/status.schema.json'),
       install: true, install_tag: 'man',
       install_dir: get_option('mandir') / 'man' + page.split('.')[-1])
   endforeach

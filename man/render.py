@@ -20,7 +20,7 @@ CODE_BLOCK = re.compile(r"^ *```(\w*)\n(.*?)^ *```$", re.M | re.S)
 LINK = re.compile(r"\[((?:[^][]|\[[^][]*\])+)\]\(([^\s)]+)\)")
 #: The heading of a command or key. lowdown knows only two levels of headings in man pages.
 ENTRY = re.compile(r"^(?:#### |### (?=`))", re.M)
-STATUS_SCHEMA = Path(__file__).resolve().parents[1] / "daemon/observe/status/status.schema.json"
+STATUS_SCHEMA = Path(__file__).resolve().parents[1] / "daemon/status/status.schema.json"
 STATUS_FIELDS = "<!-- The installed manual lists the fields of the schema here. -->"
 HTML_HEAD = """<!DOCTYPE html>
 <html lang="en">

@@ -7,7 +7,7 @@
 #pragma once
 
 #include "daemon/control/control.h"
-#include "daemon/observe/journal/journal.h"
+#include "daemon/journal/journal.h"
 
 struct logged_command {
 	/* borrowed until the `gone` hook; NULL if the slot is free */

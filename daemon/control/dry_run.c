@@ -9,8 +9,8 @@
 
 #include "config/print.h"
 #include "daemon/base/json.h"
-#include "daemon/observe/status/status.h"
 #include "daemon/platform/platform.h"
+#include "daemon/status/status.h"
 #include "proto/explain/copies_view.h"
 #include "proto/explain/forecast.h"
 #include "proto/explain/view.h"

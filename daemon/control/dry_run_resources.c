@@ -9,8 +9,8 @@
 
 #include "daemon/base/json.h"
 #include "daemon/control/dry_run.h"
-#include "daemon/observe/status/status.h"
 #include "daemon/resource/engine/table.h"
+#include "daemon/status/status.h"
 #include "proto/policy/scheduler.h"
 
 static const struct config *config_of(const struct dry_run *run)

@@ -8,7 +8,7 @@
 #include "config/config.h"
 #include "daemon/base/control_request.h"
 #include "daemon/control/control.h"
-#include "daemon/observe/remote.h"
+#include "daemon/peers/remote.h"
 #include "daemon/resource/engine/maintenance.h"
 #include "proto/member.h"
 

@@ -9,9 +9,9 @@
 #include <cjson/cJSON.h>
 
 #include "daemon/base/json.h"
-#include "daemon/observe/status/status.h"
 #include "daemon/platform/platform.h"
 #include "daemon/resource/engine/runner.h"
+#include "daemon/status/status.h"
 #include "proto/member.h"
 
 /* --- the location of a role, from the same view as the status */

@@ -9,7 +9,7 @@
 
 #include "config/config.h"
 #include "daemon/enforce/address_lifetime.h"
-#include "daemon/state/host_role.h"
+#include "daemon/readiness/host_role.h"
 #include "proto/member.h"
 
 struct log;

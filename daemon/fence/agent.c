@@ -21,6 +21,9 @@
 #include "config/value.h"
 #include "daemon/base/buffer.h"
 #include "daemon/base/timer.h"
+#include "daemon/child/account.h"
+#include "daemon/child/output_lines.h"
+#include "daemon/child/program.h"
 #include "daemon/fence/redaction.h"
 #include "daemon/io/file.h"
 #include "daemon/io/run_file.h"
@@ -28,9 +31,6 @@
 #include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
-#include "daemon/run/account.h"
-#include "daemon/run/output_lines.h"
-#include "daemon/run/program.h"
 
 /* --- standard input; the action comes first, because an agent's default action is a reboot */
 

@@ -26,7 +26,7 @@
 #include "daemon/base/timer.h"
 #include "daemon/io/log.h"
 #include "daemon/platform/platform.h"
-#include "daemon/state/host_role.h"
+#include "daemon/readiness/host_role.h"
 #include "proto/base/backoff.h"
 
 enum { RETRY_FIRST_MS = 2000, RECHECK_MS = 60 * 1000 };

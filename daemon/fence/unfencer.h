@@ -13,7 +13,7 @@
 #include "config/config.h"
 #include "daemon/enforce/layer.h"
 #include "daemon/fence/fencer.h"
-#include "daemon/standby/strays.h"
+#include "daemon/resource/standby/strays.h"
 #include "proto/member.h"
 
 struct log;

@@ -5,8 +5,8 @@
 #pragma once
 
 #include "config/load.h"
+#include "daemon/child/account.h"
 #include "daemon/main/options.h"
-#include "daemon/run/account.h"
 #include "proto/wire/auth.h"
 
 struct host {

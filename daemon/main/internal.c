@@ -20,7 +20,7 @@
 #include "daemon/resource/kinds/service_action.h"
 #include "daemon/resource/kinds/service_sweep.h"
 #include "daemon/resource/probe/builtin.h"
-#include "daemon/witness/helper.h"
+#include "daemon/vote_store/helper.h"
 
 static const struct cli_option server_option = {
     .name = "--server", .value = "LIST", .help = "name servers, as ADDRESS[:PORT],...; required"};

@@ -25,7 +25,7 @@
 #include "daemon/state/inherited.h"
 #include "daemon/state/store.h"
 #include "daemon/state/versions.h"
-#include "daemon/witness/clusters/clusters.h"
+#include "daemon/witness/clusters.h"
 #include "daemon/worker/worker.h"
 
 enum { WORDS = 12 };

@@ -16,15 +16,15 @@
 #include "config/replicated.h"
 #include "config/service.h"
 #include "daemon/fence/agent.h"
-#include "daemon/observe/match/digest.h"
-#include "daemon/observe/self_check.h"
 #include "daemon/platform/starter.h"
 #include "daemon/privsep/permit.h"
+#include "daemon/readiness/match/digest.h"
+#include "daemon/readiness/self_check.h"
 #include "daemon/replica/resident.h"
 #include "daemon/resource/kinds/script_command.h"
 #include "daemon/resource/kinds/table.h"
 #include "daemon/resource/probe/probe.h"
-#include "daemon/witness/helper.h"
+#include "daemon/vote_store/helper.h"
 #include "proto/member.h"
 
 enum { USERS_MAX = 2 * CONFIG_RESOURCES_MAX + CONFIG_MATCHES_MAX + MEMBERS_MAX + ROLES_MAX + 2 };

@@ -6,10 +6,10 @@
  */
 #pragma once
 
-#include "daemon/io/net.h"
+#include "daemon/peers/udp/net.h"
+#include "daemon/readiness/host_role.h"
 #include "daemon/resource/callbacks.h"
 #include "daemon/resource/resource.h"
-#include "daemon/state/host_role.h"
 #include "proto/state/copy_state.h"
 #include "proto/wire/admission.h"
 

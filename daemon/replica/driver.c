@@ -16,12 +16,12 @@
 #include "config/text.h"
 #include "config/value.h"
 #include "daemon/base/timer.h"
+#include "daemon/child/output_lines.h"
 #include "daemon/replica/environment.h"
 #include "daemon/replica/resident.h"
 #include "daemon/replica/status.h"
 #include "daemon/resource/orphan.h"
 #include "daemon/resource/tracking.h"
-#include "daemon/run/output_lines.h"
 #include "proto/member.h"
 
 /* A process that still exists this long after it was killed is stuck in the kernel. */

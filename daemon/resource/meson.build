@@ -1,8 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
-# Each folder calls only those before it: this one, probe/, kinds/, engine/.
+# Each folder calls only those before it: this one, address/, probe/, kinds/, engine/, standby/.
 
 # What every node with resources runs.
 resource_sources = files(
+  'address/interference.c',
+  'address/stale_flows.c',
+  'address/vip.c',
+  'address/vip_announce.c',
+  'address/vip_interface.c',
+  'address/vip_teardown.c',
   'engine/actions.c',
   'engine/cleanup.c',
   'engine/cleanup_scripts.c',
@@ -15,19 +21,13 @@ resource_sources = files(
   'engine/runner.c',
   'engine/table.c',
   'footprint.c',
-  'interference.c',
   'kinds/follow.c',
   'kinds/inert.c',
   'kinds/route.c',
   'kinds/table.c',
-  'kinds/vip.c',
-  'kinds/vip_announce.c',
-  'kinds/vip_interface.c',
-  'kinds/vip_teardown.c',
   'orphan.c',
   'resource.c',
   'run_record.c',
-  'stale_flows.c',
   'stop_time.c',
   'task.c',
   'tracking.c',

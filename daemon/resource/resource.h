@@ -18,7 +18,7 @@
 #include "daemon/platform/child.h"
 #include "daemon/platform/network.h"
 #include "daemon/platform/platform.h"
-#include "daemon/resource/interference.h"
+#include "daemon/resource/address/interference.h"
 #include "daemon/resource/stop_time.h"
 #include "proto/base/error.h"
 #include "proto/resource/reconcile.h"
@@ -33,7 +33,7 @@ struct run_record;
 struct runner_callbacks;
 struct teardown;
 
-/* Addresses that are being taken down; see kinds/vip_teardown.c. */
+/* Addresses that are being taken down; see address/vip_teardown.c. */
 struct teardowns {
 	struct teardown *first; /* the running teardowns, which free themselves */
 	/* the earliest time at which an orderly stop may bring a subinterface down */

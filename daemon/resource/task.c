@@ -13,8 +13,8 @@
 
 #include "config/text.h"
 #include "daemon/base/timer.h"
+#include "daemon/child/output_lines.h"
 #include "daemon/resource/tracking.h"
-#include "daemon/run/output_lines.h"
 #include "proto/base/backoff.h"
 
 /*

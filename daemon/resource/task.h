@@ -4,7 +4,7 @@
  * output without its secrets, writes a run record for a later worker, and kills the command until
  * no process is left. A task knows neither what the command means nor how long it may take.
  *
- * A task is not a program (run/program.h), whose rules are the opposite. Processes that a task
+ * A task is not a program (child/program.h), whose rules are the opposite. Processes that a task
  * started keep running after its end and after task_close; its output is not limited; and killing
  * continues for as long as it takes, because a release waits for the proof that nothing is left.
  */
@@ -12,12 +12,12 @@
 
 #include <stdbool.h>
 
+#include "daemon/child/account.h"
+#include "daemon/child/mask.h"
 #include "daemon/platform/child.h"
 #include "daemon/platform/platform.h"
 #include "daemon/resource/resource.h"
 #include "daemon/resource/run_record.h"
-#include "daemon/run/account.h"
-#include "daemon/run/mask.h"
 
 /* --- How a resource's command is called, as a task or as a program. The environment holds the
  * configured variables, the command's user, and the reason for the run. Nothing is inherited from

@@ -11,12 +11,12 @@
 
 #include "config/load.h"
 #include "config/local.h"
+#include "daemon/child/account.h"
 #include "daemon/io/file.h"
 #include "daemon/io/handover.h"
 #include "daemon/io/run_file.h"
 #include "daemon/platform/dns_client.h"
 #include "daemon/resource/footprint.h"
-#include "daemon/run/account.h"
 #include "daemon/state/keys.h"
 #include "daemon/state/store.h"
 

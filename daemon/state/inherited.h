@@ -8,7 +8,7 @@
 #include <stdbool.h>
 
 #include "config/config.h"
-#include "daemon/run/account.h"
+#include "daemon/child/account.h"
 #include "proto/base/error.h"
 
 /* Returns true if no daemon has run with this state directory, and the configuration has an

@@ -9,12 +9,12 @@
 #include <string.h>
 
 #include "config/text.h"
-#include "daemon/observe/journal/events.h"
-#include "daemon/observe/notify/notice.h"
-#include "daemon/observe/status/status.h"
+#include "daemon/journal/events.h"
+#include "daemon/notify/notice.h"
 #include "daemon/platform/child.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
+#include "daemon/status/status.h"
 #include "proto/explain/forecast.h"
 #include "proto/wire/statement.h"
 

@@ -11,7 +11,7 @@
 
 #include "config/replicated.h"
 #include "daemon/enforce/gatekeeper.h"
-#include "daemon/observe/journal/events.h"
+#include "daemon/journal/events.h"
 #include "daemon/platform/platform.h"
 #include "daemon/resource/kinds/table.h"
 #include "daemon/worker/root.h"

@@ -11,11 +11,11 @@
 
 #include "daemon/base/endpoint.h"
 #include "daemon/fence/fencer.h"
-#include "daemon/observe/match/matcher.h"
-#include "daemon/observe/notify/notifier.h"
+#include "daemon/notify/notifier.h"
 #include "daemon/platform/platform.h"
+#include "daemon/readiness/host_role.h"
+#include "daemon/readiness/match/matcher.h"
 #include "daemon/resource/engine/reannounce.h"
-#include "daemon/state/host_role.h"
 #include "daemon/worker/refused_log.h"
 #include "proto/wire/admission.h"
 

@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "daemon/io/log.h"
-#include "daemon/observe/recorder/recorder.h"
+#include "daemon/journal/recorder/recorder.h"
 #include "daemon/platform/blocking.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"

@@ -17,7 +17,7 @@
  */
 #pragma once
 
-#include "daemon/io/net.h"
+#include "daemon/peers/udp/net.h"
 #include "proto/member.h"
 
 struct log;

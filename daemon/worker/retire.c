@@ -14,13 +14,13 @@
 #include "config/load.h"
 #include "config/print.h"
 #include "config/reload.h"
+#include "daemon/child/account.h"
 #include "daemon/enforce/validate.h"
 #include "daemon/io/file.h"
 #include "daemon/io/log.h"
 #include "daemon/io/run_file.h"
 #include "daemon/platform/platform.h"
 #include "daemon/resource/engine/runner.h"
-#include "daemon/run/account.h"
 #include "proto/member.h"
 
 static const char NAME[] = "running.ini";

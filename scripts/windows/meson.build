@@ -15,7 +15,7 @@ if has_msi
     '--programs', failoverd_exe, tools_exe, web_exe, stand_in, '--manuals', manuals]
   custom_target('msi', output: 'failoverd.msi', depfile: 'failoverd.msi.d', build_by_default: true,
     depend_files: ['../../packaging/windows/failoverd.wxs', '../../man/render.py',
-      '../../daemon/observe/status/status.schema.json'],
+      '../../daemon/status/status.schema.json'],
     command: [find_program('python3', native: true), msi_words, '--output', '@OUTPUT@',
       '--depfile', '@DEPFILE@', '--sign', get_option('sign')])
 endif

@@ -230,7 +230,7 @@ class Facts:
         yield from self.describe("votes", "store/votes.*", self.config, self.place / "keys/beta")
 
     def status(self):
-        schema = (ROOT / "daemon/observe/status/status.schema.json").read_text(encoding="utf-8")
+        schema = (ROOT / "daemon/status/status.schema.json").read_text(encoding="utf-8")
         yield from schema_facts("status", json.loads(schema))
         text = self.manual("failoverd-status.5", "CHECK DOCUMENT")
         yield from self.offered("check has", self.words(text))

@@ -8,7 +8,7 @@
 #include <stdint.h>
 #include <string.h>
 
-#include "daemon/standby/connection_list.h"
+#include "daemon/resource/address/connection_list.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/observe/journal/entry.h"
+#include "daemon/journal/entry.h"
 #include "tools/history/explain.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);

@@ -7,8 +7,8 @@
 #include <string.h>
 
 #include "config/text.h"
+#include "daemon/child/output_lines.h"
 #include "daemon/fence/redaction.h"
-#include "daemon/run/output_lines.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/observe/recorder/format.h"
+#include "daemon/journal/recorder/format.h"
 #include "tools/replay/player.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "daemon/platform/linux/http_tag.h"
-#include "daemon/witness/etcd_answer.h"
+#include "daemon/vote_store/etcd_answer.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 

@@ -4,7 +4,7 @@
  * again, or a sentence. So that the signature does not keep the fuzzer out, the bytes are
  * signed and given the right head first; as they are, they are refused.
  */
-#include "daemon/witness/seal.h"
+#include "daemon/vote_store/seal.h"
 
 #include <assert.h>
 #include <sodium.h>

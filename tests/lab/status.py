@@ -12,7 +12,7 @@ import jsonschema
 
 #: As failoverd(8) has it for its commands.
 ANSWER_S = 10
-SCHEMA = pathlib.Path(__file__).parents[2] / "daemon/observe/status/status.schema.json"
+SCHEMA = pathlib.Path(__file__).parents[2] / "daemon/status/status.schema.json"
 VALIDATOR = jsonschema.Draft202012Validator(json.loads(SCHEMA.read_text()))
 
 

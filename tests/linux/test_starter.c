@@ -23,14 +23,14 @@
 #include <unistd.h>
 
 #include "config/command.h"
+#include "daemon/child/program.h"
 #include "daemon/enforce/validate.h"
 #include "daemon/platform/linux/cgroup.h"
 #include "daemon/platform/linux/procfs.h"
 #include "daemon/platform/linux/starter_link.h"
 #include "daemon/platform/starter.h"
 #include "daemon/privsep/privsep.h"
-#include "daemon/run/program.h"
-#include "daemon/witness/helper.h"
+#include "daemon/vote_store/helper.h"
 #include "tests/daemon/fixtures/place.h"
 #include "tests/suite.h"
 

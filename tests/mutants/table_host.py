@@ -8,7 +8,7 @@ from mutant import Mutant
 HOST = [
     Mutant(
         "journal-deferred-until-full",
-        "daemon/observe/journal/journal.c",
+        "daemon/journal/journal.c",
         " || journal->waiting->count >= JOURNAL_WAITING_MAX / 2",
         "",
         "a deferred journal loses no more than another",

@@ -46,7 +46,7 @@ MATCHES = [
     ),
     Mutant(
         "match-waits-for-the-next-look",
-        "daemon/observe/match/scanner.c",
+        "daemon/readiness/match/scanner.c",
         "due = due > scanner->planned ? scanner->planned : due;",
         "due = scanner->planned;",
         "a changed file is looked at when the system reports it",

@@ -46,7 +46,7 @@ NETWORKS = [
     ),
     Mutant(
         "one-queue-for-all",
-        "daemon/io/net.c",
+        "daemon/peers/udp/net.c",
         "return udp_socket_separate(path->socket, path->sources, count, error);",
         "return udp_socket_separate(path->socket, path->sources, 0 * count, error);",
         "what comes from one address pushes out no datagram of the others",

@@ -120,7 +120,7 @@ PRIVSEP = [
     ),
     Mutant(
         "store-at-any-place",
-        "daemon/witness/helper.c",
+        "daemon/vote_store/helper.c",
         " || !is_configured(&place)",
         "",
         "the worker does not choose what the account of a store reads",

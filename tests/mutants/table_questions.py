@@ -6,7 +6,7 @@ from mutant import Mutant
 QUESTIONS = [
     Mutant(
         "question-answered-again",
-        "daemon/observe/remote.c",
+        "daemon/peers/remote.c",
         "if (!stamp_newer(question->stamp, waiting->newest))",
         "if (false)",
         "a question that is played again costs a counter",
@@ -14,7 +14,7 @@ QUESTIONS = [
     ),
     Mutant(
         "question-to-an-earlier-life",
-        "daemon/observe/remote.c",
+        "daemon/peers/remote.c",
         "if (question.receiver != peer_of(remote, self).incarnation ||",
         "if (self > MEMBERS_MAX ||",
         "a question to an earlier life of the daemon is not answered",
@@ -22,7 +22,7 @@ QUESTIONS = [
     ),
     Mutant(
         "answers-without-pause",
-        "daemon/observe/remote.c",
+        "daemon/peers/remote.c",
         "instant_since(instant_later(answers->next_at, now), now)",
         "span_ms(0)",
         "what leaves in a second is limited, whatever is asked",

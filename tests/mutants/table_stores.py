@@ -9,7 +9,7 @@ REFUSES = "witness/test_stores.py::test_a_store_that_refuses_every_write_is_not_
 STORES = [
     Mutant(
         "object-without-condition",
-        "daemon/witness/s3.c",
+        "daemon/vote_store/s3.c",
         "&base->next, condition, error)",
         "&base->next, NULL, error)",
         "an object is replaced only if it is the one that was read",
@@ -17,7 +17,7 @@ STORES = [
     ),
     Mutant(
         "bare-tag-untested",
-        "daemon/witness/s3.c",
+        "daemon/vote_store/s3.c",
         'return ask(s3, "DELETE", s3->probe_url, NULL, NULL, error);',
         "s3->base.answer.status = STATUS_CHANGED;",
         "a tag goes without quotes only to a store that compares it",
@@ -25,7 +25,7 @@ STORES = [
     ),
     Mutant(
         "etcd-refusal-is-success",
-        "daemon/witness/etcd_answer.c",
+        "daemon/vote_store/etcd_answer.c",
         'if (!cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(answer, "succeeded")))',
         "if (answer == NULL)",
         "a transaction whose condition did not hold wrote nothing",
@@ -33,7 +33,7 @@ STORES = [
     ),
     Mutant(
         "directory-overwrites",
-        "daemon/witness/directory.c",
+        "daemon/vote_store/directory.c",
         "if (code == CODE_OK && value_mark_equal(&newest->mark, follows)) {",
         "if (code == CODE_OK) {",
         "a value is replaced only by a writer that knows it",
@@ -41,7 +41,7 @@ STORES = [
     ),
     Mutant(
         "store-of-anybody",
-        "daemon/witness/directory.c",
+        "daemon/vote_store/directory.c",
         "return strcmp(found, expected) == 0",
         "return length > 0",
         "a directory with another identity is neither read nor written",
@@ -49,7 +49,7 @@ STORES = [
     ),
     Mutant(
         "no-time-to-start",
-        "daemon/witness/passive.c",
+        "daemon/vote_store/passive.c",
         "START_MS = 2000,",
         "START_MS = 0,",
         "a process that has to connect first is not ended before it can answer",
@@ -57,7 +57,7 @@ STORES = [
     ),
     Mutant(
         "directory-by-number-alone",
-        "daemon/witness/directory.c",
+        "daemon/vote_store/directory.c",
         "value_mark_equal(&newest->mark, follows)",
         "newest->mark.number == follows->number",
         "after a backup was put back, the same number may be another value",
@@ -65,7 +65,7 @@ STORES = [
     ),
     Mutant(
         "directory-name-taken-twice",
-        "daemon/witness/directory.c",
+        "daemon/vote_store/directory.c",
         "platform_file_claim(fresh, name)",
         "rename(fresh, name)",
         "of two writers only one gets the next name",
@@ -73,7 +73,7 @@ STORES = [
     ),
     Mutant(
         "votes-follow-anything",
-        "daemon/witness/passive.c",
+        "daemon/vote_store/passive.c",
         " && follows_newest(witness))",
         ")",
         "votes replace only those that they were made from",
@@ -81,7 +81,7 @@ STORES = [
     ),
     Mutant(
         "directory-not-mounted",
-        "daemon/witness/directory.c",
+        "daemon/vote_store/directory.c",
         "code = check_identity(place, error);",
         "code = check_identity(place, NULL) == CODE_NOT_FOUND "
         "? CODE_OK : check_identity(place, error);",
@@ -90,7 +90,7 @@ STORES = [
     ),
     Mutant(
         "votes-under-any-number",
-        "daemon/witness/seal.c",
+        "daemon/vote_store/seal.c",
         "memcmp(head, sealed, sizeof head) == 0;",
         "memcmp(head, sealed, NUMBER_AT) == 0;",
         "even votes that were verified count only under their own number",
@@ -98,7 +98,7 @@ STORES = [
     ),
     Mutant(
         "vote-taken-in-a-gap",
-        "daemon/witness/directory.c",
+        "daemon/vote_store/directory.c",
         ".rescan = rescan,",
         ".rescan = true ? NULL : rescan,",
         "a vote is taken only after the highest number",
@@ -106,7 +106,7 @@ STORES = [
     ),
     Mutant(
         "cached-names-believed",
-        "daemon/witness/directory.c",
+        "daemon/vote_store/directory.c",
         "at->path[0] != '/' || witness_is_unc(at)",
         "at->path[0] != '/'",
         "the caches of an SMB client hide no value",
@@ -114,7 +114,7 @@ STORES = [
     ),
     Mutant(
         "revoked-key-believed",
-        "daemon/witness/passive.c",
+        "daemon/vote_store/passive.c",
         "memcmp(digest, verified->digest, sizeof digest) == 0",
         "true",
         "of what a revoked key has signed, only the very bytes that were verified are believed",
@@ -122,7 +122,7 @@ STORES = [
     ),
     Mutant(
         "refused-votes-remembered",
-        "daemon/witness/passive.c",
+        "daemon/vote_store/passive.c",
         "if (code == CODE_OK)\n\t\tmemcpy(verified",
         "if (true)\n\t\tmemcpy(verified",
         "votes are remembered only if their signature was good",
@@ -130,7 +130,7 @@ STORES = [
     ),
     Mutant(
         "reseal-raises-version",
-        "daemon/witness/passive.c",
+        "daemon/vote_store/passive.c",
         "request->votes = witness->votes;",
         "request->votes = witness->votes; request->votes.mark.version++;",
         "a new signature does not make a backup pass for the newest votes",
@@ -138,7 +138,7 @@ STORES = [
     ),
     Mutant(
         "remembered-in-any-store",
-        "daemon/witness/seal.c",
+        "daemon/vote_store/seal.c",
         "&&\n\t       memcmp(head, sealed, sizeof head) == 0;",
         ";",
         "votes that were verified count only for their own store and cluster",

@@ -10,7 +10,7 @@
 #include <string.h>
 #include <windows.h>
 
-#include "daemon/observe/match/digest.h"
+#include "daemon/readiness/match/digest.h"
 #include "tests/suite.h"
 
 #define KEY L"SOFTWARE\\failoverd-test"

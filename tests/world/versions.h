@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Hosts with different versions of failoverd: what daemon/observe/hosts.c makes of them, at each
+ * Hosts with different versions of failoverd: what daemon/readiness/hosts.c makes of them, at each
  * deadline of a member. Decides nothing: proto/explain/version_skew.h does.
  */
 #pragma once

@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "daemon/observe/self_check.h"
+#include "daemon/readiness/self_check.h"
 #include "tools/check/checks.h"
 
 enum when { ALWAYS, WITHOUT_DAEMON, WITH_DAEMON };

@@ -12,7 +12,7 @@
 #include "config/vip.h"
 #include "daemon/enforce/address_lifetime.h"
 #include "daemon/io/file.h"
-#include "daemon/resource/kinds/vip.h"
+#include "daemon/resource/address/vip.h"
 #include "tools/check/checks.h"
 #include "tools/check/report.h"
 

@@ -10,10 +10,10 @@
 #include "config/command.h"
 #include "config/exposure.h"
 #include "config/probe.h"
+#include "daemon/child/program.h"
 #include "daemon/platform/dns_client.h"
 #include "daemon/resource/probe/builtin.h"
 #include "daemon/resource/probe/run.h"
-#include "daemon/run/program.h"
 #include "daemon/state/inherited.h"
 #include "tools/check/checks.h"
 

@@ -20,11 +20,11 @@
 #include "daemon/enforce/address_lifetime.h"
 #include "daemon/enforce/gatekeeper.h"
 #include "daemon/fence/agent.h"
-#include "daemon/observe/self_check.h"
 #include "daemon/platform/fallback.h"
 #include "daemon/platform/gate.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/service_check.h"
+#include "daemon/readiness/self_check.h"
 #include "tools/client/document.h"
 #include "tools/watchdog/watchdog.h"
 

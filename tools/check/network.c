@@ -15,7 +15,7 @@
 #include "daemon/platform/process.h"
 #include "daemon/platform/routes.h"
 #include "daemon/platform/sockets.h"
-#include "daemon/resource/kinds/vip.h"
+#include "daemon/resource/address/vip.h"
 #include "tools/check/checks.h"
 #include "tools/check/report.h"
 

@@ -17,13 +17,13 @@
 #include "config/command.h"
 #include "config/option.h"
 #include "config/resource_type.h"
+#include "daemon/child/account.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/child.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/role_account.h"
 #include "daemon/platform/run_as.h"
 #include "daemon/platform/share.h"
-#include "daemon/run/account.h"
 
 /* --- file systems of roles: a node that has not mounted one cannot check what is on it */
 

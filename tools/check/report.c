@@ -12,7 +12,7 @@
 #include "config/redact.h"
 #include "config/text.h"
 #include "daemon/base/json.h"
-#include "daemon/observe/self_check.h"
+#include "daemon/readiness/self_check.h"
 
 struct check_name check_name(const char *first, const char *second)
 {

@@ -16,7 +16,7 @@
 #include "daemon/resource/run_record.h"
 #include "daemon/state/applied.h"
 #include "daemon/state/versions.h"
-#include "daemon/witness/passive.h"
+#include "daemon/vote_store/passive.h"
 #include "proto/explain/version_skew.h"
 #include "tools/check/checks.h"
 #include "tools/check/witness_trial.h"

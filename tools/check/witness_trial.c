@@ -13,7 +13,7 @@
 #include "config/witness.h"
 #include "daemon/base/timer.h"
 #include "daemon/platform/platform.h"
-#include "daemon/witness/helper.h"
+#include "daemon/vote_store/helper.h"
 
 enum { RIVALS = 2, TIMES_MAX = 64, LIMIT_MS = 5000, VALUE_BYTES = 64 };
 

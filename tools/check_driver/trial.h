@@ -8,11 +8,11 @@
 #include <uv.h>
 
 #include "config/config.h"
+#include "daemon/child/output_lines.h"
 #include "daemon/main/options.h"
 #include "daemon/platform/child.h"
 #include "daemon/platform/loop.h"
 #include "daemon/replica/status.h"
-#include "daemon/run/output_lines.h"
 
 enum { ALPHA, BETA, INSTANCES };
 

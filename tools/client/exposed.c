@@ -9,11 +9,11 @@
 
 #include "config/command.h"
 #include "config/probe.h"
+#include "daemon/child/account.h"
 #include "daemon/fence/agent.h"
-#include "daemon/observe/match/digest.h"
 #include "daemon/platform/role_account.h"
 #include "daemon/platform/run_as.h"
-#include "daemon/run/account.h"
+#include "daemon/readiness/match/digest.h"
 
 struct listed {
 	const char *section, *key, *user;

@@ -10,8 +10,8 @@
 
 #include "config/text.h"
 #include "config/value.h"
+#include "daemon/child/foreground.h"
 #include "daemon/main/options.h"
-#include "daemon/run/foreground.h"
 
 enum {
 	WORD_BYTES = 1024,

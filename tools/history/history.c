@@ -10,7 +10,7 @@
 
 #include "daemon/base/json.h"
 #include "daemon/base/wall_clock.h"
-#include "daemon/observe/journal/reader.h"
+#include "daemon/journal/reader.h"
 #include "tools/client/client.h"
 #include "tools/client/gather.h"
 #include "tools/client/moment.h"

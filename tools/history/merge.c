@@ -10,7 +10,7 @@
 
 #include "daemon/base/json.h"
 #include "daemon/io/wait.h"
-#include "daemon/observe/journal/reader.h"
+#include "daemon/journal/reader.h"
 
 /* The error that a comparison of two clocks allows for, since times are rounded to milliseconds. */
 enum { ROUNDING_US = 2000 };

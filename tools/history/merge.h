@@ -8,8 +8,8 @@
 #include <cjson/cJSON.h>
 #include <stddef.h>
 
-#include "daemon/observe/journal/dates.h"
-#include "daemon/observe/journal/entry.h"
+#include "daemon/journal/dates.h"
+#include "daemon/journal/entry.h"
 #include "proto/base/error.h"
 
 /* A growing list of journal entries. Zero it before use. */

@@ -9,7 +9,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "daemon/observe/journal/entry.h"
+#include "daemon/journal/entry.h"
 
 /* The cause of a lease's expiry is searched for at most this long before the expiry. */
 enum { INCIDENT_NEAR_MS = 10000 };

@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "daemon/io/file.h"
-#include "daemon/observe/recorder/format.h"
+#include "daemon/journal/recorder/format.h"
 
 /* Clock offsets are estimated as NTP does (RFC 5905, section 8): half the difference between the
  * quickest heartbeats in both directions, so that the transit time cancels out. */

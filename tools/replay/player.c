@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "config/text.h"
-#include "daemon/observe/recorder/format.h"
+#include "daemon/journal/recorder/format.h"
 #include "proto/record/image.h"
 
 /* A larger jump means that the clock was set: no time daemon slews this much between two images. */

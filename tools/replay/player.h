@@ -9,7 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "daemon/observe/recorder/format.h"
+#include "daemon/journal/recorder/format.h"
 #include "proto/member.h"
 
 struct player {

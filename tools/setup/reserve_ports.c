@@ -10,7 +10,7 @@
 #include "daemon/io/file.h"
 #include "daemon/main/host.h"
 #include "daemon/platform/port_reservation.h"
-#include "daemon/witness/clusters/config_dir.h"
+#include "daemon/witness/config_dir.h"
 
 struct search {
 	struct host *host; /* owned */

@@ -10,9 +10,9 @@
 
 #include "config/value.h"
 #include "config/witness.h"
+#include "daemon/child/account.h"
 #include "daemon/main/host.h"
 #include "daemon/platform/share.h"
-#include "daemon/run/account.h"
 #include "daemon/state/store.h"
 #include "tools/check/witness_trial.h"
 

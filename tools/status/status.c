@@ -10,7 +10,7 @@
 #include <uv.h>
 
 #include "daemon/io/wait.h"
-#include "daemon/observe/status/status.h"
+#include "daemon/status/status.h"
 #include "tools/client/client.h"
 #include "tools/client/document.h"
 #include "tools/client/paint.h"

@@ -6,8 +6,8 @@
 #include <stdio.h>
 
 #include "config/everywhere.h"
+#include "daemon/resource/address/stale_flows.h"
 #include "daemon/resource/engine/runner_state.h"
-#include "daemon/resource/stale_flows.h"
 #include "daemon/resource/tracking.h"
 
 enum { PAUSE_MS = 1 };

@@ -16,12 +16,12 @@
 #include "config/config.h"
 #include "config/print.h"
 #include "daemon/base/timer.h"
+#include "daemon/child/account.h"
 #include "daemon/io/handover.h"
 #include "daemon/io/writer.h"
 #include "daemon/resource/callbacks.h"
 #include "daemon/resource/orphan.h"
 #include "daemon/resource/task.h"
-#include "daemon/run/account.h"
 #include "proto/base/backoff.h"
 
 /* Pending hooks. The state directory has one file for all roles, so that the state file, which is

@@ -8,12 +8,12 @@
 #include <string.h>
 
 #include "daemon/platform/fallback.h"
+#include "daemon/resource/address/stale_flows.h"
+#include "daemon/resource/address/vip.h"
 #include "daemon/resource/engine/runner_state.h"
 #include "daemon/resource/kinds/script.h"
 #include "daemon/resource/kinds/table.h"
-#include "daemon/resource/kinds/vip.h"
 #include "daemon/resource/probe/probe.h"
-#include "daemon/resource/stale_flows.h"
 #include "daemon/resource/tracking.h"
 
 /* Returns the role's resource at index `place`, or NULL if the role has no such resource here. */

@@ -13,13 +13,13 @@
 
 #include "config/dns.h"
 #include "config/text.h"
+#include "daemon/child/foreground.h"
 #include "daemon/platform/child.h"
 #include "daemon/platform/run_as.h"
 #include "daemon/resource/kinds/dns_records.h"
 #include "daemon/resource/kinds/keytab.h"
 #include "daemon/resource/kinds/script.h"
 #include "daemon/resource/kinds/table.h"
-#include "daemon/run/foreground.h"
 
 enum { TOOL_OUTPUT_BYTES = 16 * 1024 };
 

@@ -15,10 +15,10 @@
 #include "config/print.h"
 #include "config/text.h"
 #include "daemon/base/timer.h"
+#include "daemon/child/program.h"
 #include "daemon/resource/kinds/service_action.h"
 #include "daemon/resource/probe/node.h"
 #include "daemon/resource/task.h"
-#include "daemon/run/program.h"
 
 struct follow {
 	struct resource *resource;

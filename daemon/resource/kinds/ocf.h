@@ -5,8 +5,8 @@
 #pragma once
 
 #include "config/ocf.h"
+#include "daemon/child/program.h"
 #include "daemon/resource/resource.h"
-#include "daemon/run/program.h"
 
 struct ocf_answer {
 	struct child_end end;

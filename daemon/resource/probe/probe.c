@@ -11,10 +11,10 @@
 
 #include "config/probe.h"
 #include "config/text.h"
+#include "daemon/child/account.h"
 #include "daemon/resource/orphan.h"
 #include "daemon/resource/probe/node.h"
 #include "daemon/resource/tracking.h"
-#include "daemon/run/account.h"
 
 enum { TIMES_BYTES = 32 };
 

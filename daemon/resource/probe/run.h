@@ -8,8 +8,8 @@
 #include <stdint.h>
 
 #include "config/value.h"
+#include "daemon/child/account.h"
 #include "daemon/resource/resource.h"
-#include "daemon/run/account.h"
 
 /* A probe is up after `rise` successes in a row, and down after `fall` failures in a row. */
 struct probe_count {

@@ -18,7 +18,7 @@ from lab import paths
 from lab.loopback import BINARY, DEGRADED, DONE, PATIENCE, REFUSED, UNHEALTHY, USAGE, Member, until
 from lab.manual import Manual
 
-SCHEMA = json.loads((paths.ROOT / "daemon/observe/status/status.schema.json").read_text())
+SCHEMA = json.loads((paths.ROOT / "daemon/status/status.schema.json").read_text())
 MANUAL = Manual("failoverd-replication.7")
 WAITS = r"web waits for alpha, which has the newest data; beta is stale since [\d :-]+ UTC"
 

@@ -2,7 +2,7 @@
 /*
  * The sockets of a member, with other members and strangers on loopback.
  */
-#include "daemon/io/net.h"
+#include "daemon/peers/udp/net.h"
 
 #include <check.h>
 #include <netdb.h>

@@ -3,7 +3,7 @@
  * daemon/journal/dates: when entries were written, although the clock of their host was set, or the
  * host booted.
  */
-#include "daemon/observe/journal/dates.h"
+#include "daemon/journal/dates.h"
 
 #include <check.h>
 #include <stdlib.h>

@@ -288,10 +288,7 @@ def test_local_times_are_understood(tmp_path):
 def test_the_manual_lists_every_event():
     sources = (ROOT / "proto" / "explain" / "decision.c").read_text()
     words = re.findall(r'\[DECISION_\w+\] = {"([\w-]+)"', sources)
-    for file in [
-        *(ROOT / "daemon/observe/journal").glob("*.c"),
-        ROOT / "daemon/control/command_log.c",
-    ]:
+    for file in [*(ROOT / "daemon/journal").glob("*.c"), ROOT / "daemon/control/command_log.c"]:
         text = file.read_text()
         words += re.findall(r'\.event = "([\w-]+)"', text)
         words += re.findall(r'entry\w*[-.>]+event, sizeof [^,]+, "([\w-]+)"', text)

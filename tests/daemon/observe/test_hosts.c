@@ -2,7 +2,7 @@
 /*
  * What pages say of the hosts of members: versions that were left behind, and clocks that are off.
  */
-#include "daemon/observe/hosts.h"
+#include "daemon/readiness/hosts.h"
 
 #include <check.h>
 #include <stdio.h>

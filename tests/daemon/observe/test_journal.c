@@ -2,7 +2,7 @@
 /*
  * daemon/journal: what is written comes back in its order, whatever happened to the files.
  */
-#include "daemon/observe/journal/journal.h"
+#include "daemon/journal/journal.h"
 
 #include <check.h>
 #include <stdio.h>
@@ -11,8 +11,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "daemon/observe/journal/events.h"
-#include "daemon/observe/journal/reader.h"
+#include "daemon/journal/events.h"
+#include "daemon/journal/reader.h"
 #include "daemon/platform/platform.h"
 #include "tests/suite.h"
 

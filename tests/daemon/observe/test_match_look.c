@@ -3,7 +3,7 @@
  * What is found at the place of a match, with real files: equal files have equal digests, whatever
  * they are called on the way to them, and every change is noticed.
  */
-#include "daemon/observe/match/digest.h"
+#include "daemon/readiness/match/digest.h"
 
 #include <check.h>
 #include <stdio.h>

@@ -2,7 +2,7 @@
 /*
  * A change is noticed when it happens, and not only at the next look that was planned.
  */
-#include "daemon/observe/match/scanner.h"
+#include "daemon/readiness/match/scanner.h"
 
 #include <check.h>
 #include <stdio.h>

@@ -2,7 +2,7 @@
 /*
  * Two members that ask each other, over a network that loses, repeats, reorders and records.
  */
-#include "daemon/observe/remote.h"
+#include "daemon/peers/remote.h"
 
 #include <check.h>
 #include <stdio.h>

@@ -2,7 +2,7 @@
 /*
  * What an owner says of its resources beside what has to be said, and what others keep of it.
  */
-#include "daemon/observe/resource_news.h"
+#include "daemon/peers/resource_news.h"
 
 #include <check.h>
 #include <stdio.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * daemon/observe/status/health.c: the order of the sentences in the status document.
+ * daemon/status/health.c: the order of the sentences in the status document.
  */
-#include "daemon/observe/status/sections.h"
+#include "daemon/status/sections.h"
 
 #include <check.h>
 

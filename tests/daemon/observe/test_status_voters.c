@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/observe/status/sections.h"
+#include "daemon/status/sections.h"
 #include "tests/proto/cluster.h"
 #include "tests/proto/puppets.h"
 #include "tests/suite.h"

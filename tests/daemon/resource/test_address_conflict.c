@@ -2,7 +2,7 @@
 /*
  * Which signs of another station are answered.
  */
-#include "daemon/resource/interference.h"
+#include "daemon/resource/address/interference.h"
 
 #include <check.h>
 

@@ -2,7 +2,7 @@
 /*
  * What somebody who removes our things again and again can make of us: lines, work, failures.
  */
-#include "daemon/resource/interference.h"
+#include "daemon/resource/address/interference.h"
 
 #include <check.h>
 

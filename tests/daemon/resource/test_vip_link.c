@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "daemon/platform/network.h"
-#include "daemon/resource/kinds/vip.h"
+#include "daemon/resource/address/vip.h"
 #include "tests/daemon/fixtures/net_fixture.h"
 #include "tests/daemon/fixtures/stage.h"
 #include "tests/suite.h"

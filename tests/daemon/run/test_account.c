@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * daemon/run/account.c as root and as a user who cannot become another.
+ * daemon/child/account.c as root and as a user who cannot become another.
  */
-#include "daemon/run/account.h"
+#include "daemon/child/account.h"
 
 #include <check.h>
 #include <fcntl.h>

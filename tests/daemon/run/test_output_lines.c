@@ -2,7 +2,7 @@
 /*
  * Output of children on its way to the log.
  */
-#include "daemon/run/output_lines.h"
+#include "daemon/child/output_lines.h"
 
 #include <check.h>
 #include <string.h>

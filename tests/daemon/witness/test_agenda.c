@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * daemon/witness/clusters/agenda.c, with a real loop.
+ * daemon/witness/agenda.c, with a real loop.
  */
-#include "daemon/witness/clusters/agenda.h"
+#include "daemon/witness/agenda.h"
 
 #include <check.h>
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * daemon/witness/vote_store.h: what every store of votes promises, on a real one. Of many writers
+ * daemon/vote_store/vote_store.h: what every store of votes promises, on a real one. Of many writers
  * one wins each number, and the wrong store is neither read nor written.
  */
-#include "daemon/witness/vote_store.h"
+#include "daemon/vote_store/vote_store.h"
 
 #include <check.h>
 #include <stdio.h>

@@ -3,7 +3,7 @@
  * daemon/witness: the votes of a passive witness from the request to the answer, by way of a real
  * store and a real process; and what becomes of a store that does not answer.
  */
-#include "daemon/witness/passive.h"
+#include "daemon/vote_store/passive.h"
 
 #include <check.h>
 #include <poll.h>
@@ -13,7 +13,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "daemon/witness/helper.h"
+#include "daemon/vote_store/helper.h"
 #include "tests/daemon/fixtures/loop_fixture.h"
 #include "tests/daemon/fixtures/witness_fixture.h"
 #include "tests/suite.h"

@@ -3,7 +3,7 @@
  * A directory behind a stand-in for an SMB client whose caches never expire: a listing,
  * a stat and an open that cannot create do not find the files that came after the first value.
  */
-#include "daemon/witness/vote_store.h"
+#include "daemon/vote_store/vote_store.h"
 
 #include <check.h>
 #include <unistd.h>

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * daemon/witness/directory.c, as far as a directory differs from other stores: what stands there,
+ * daemon/vote_store/directory.c, as far as a directory differs from other stores: what stands there,
  * and what may become of it. The rest is in test_vote_store.c.
  */
-#include "daemon/witness/vote_store.h"
+#include "daemon/vote_store/vote_store.h"
 
 #include <check.h>
 #include <dirent.h>

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * daemon/witness/seal.c: what a node has written for this store of this cluster is read as it was,
+ * daemon/vote_store/seal.c: what a node has written for this store of this cluster is read as it was,
  * and nothing else is.
  */
-#include "daemon/witness/seal.h"
+#include "daemon/vote_store/seal.h"
 
 #include <check.h>
 #include <string.h>

@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/io/net.h"
+#include "daemon/peers/udp/net.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
 #include "daemon/replica/copies.h"

@@ -3,7 +3,7 @@
  * The contract of vote_store.h while calls of Windows fail. stores.py provides the store, and
  * describes it in the environment variables STORE_*.
  */
-#include "daemon/witness/vote_store.h"
+#include "daemon/vote_store/vote_store.h"
 
 #include <check.h>
 #include <sodium.h>
