@@ -8,7 +8,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "daemon/platform/linux/netlink.h"
+#include "daemon/platform/linux/net/netlink.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/platform/linux/http_tag.h"
+#include "daemon/platform/linux/tls/http_tag.h"
 #include "daemon/vote_store/etcd_answer.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);

@@ -2,7 +2,7 @@
 /*
  * What follows from the properties of a failed unit: whether its work may still run.
  */
-#include "daemon/platform/linux/systemd_unit.h"
+#include "daemon/platform/linux/service/systemd_unit.h"
 
 #include <check.h>
 #include <signal.h>

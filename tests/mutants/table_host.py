@@ -142,7 +142,7 @@ HOST = [
     ),
     Mutant(
         "gate-keeps-its-slot",
-        "daemon/platform/linux/gate.c",
+        "daemon/platform/linux/net/gate.c",
         "if (!is_known || entry.slot != slot) {",
         "if (!is_known) {",
         "an address follows its role to another slot",

@@ -209,7 +209,7 @@ LAYERS = [
     ),
     Mutant(
         "skipped-stop-is-down",
-        "daemon/platform/linux/systemd_unit.c",
+        "daemon/platform/linux/service/systemd_unit.c",
         "facts->stop.count == 0 || facts->stop.have_run",
         "true",
         "a unit whose stop command was skipped may still run",

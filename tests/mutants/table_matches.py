@@ -62,7 +62,7 @@ MATCHES = [
     ),
     Mutant(
         "key-of-another-certificate",
-        "daemon/platform/linux/x509.c",
+        "daemon/platform/linux/tls/x509.c",
         "code = CODE_DENIED;",
         "code = CODE_OK;",
         "a private key belongs to its certificate",

@@ -64,7 +64,7 @@ PRIVSEP = [
     ),
     Mutant(
         "permits-of-any-owner",
-        "daemon/platform/linux/permits.c",
+        "daemon/platform/linux/process/permits.c",
         "facts.st_uid == 0 &&",
         "",
         "the daemon's account cannot forge permits",
@@ -72,7 +72,7 @@ PRIVSEP = [
     ),
     Mutant(
         "starter-signals-all",
-        "daemon/platform/linux/starter.c",
+        "daemon/platform/linux/process/starter.c",
         ".checks_signals = permits_are_protected()",
         ".checks_signals = false",
         "only what the daemon has started is signalled",
@@ -80,7 +80,7 @@ PRIVSEP = [
     ),
     Mutant(
         "worker-keeps-capabilities",
-        "daemon/platform/linux/confine.c",
+        "daemon/platform/linux/process/confine.c",
         "(uint32_t)(kept >> 32 * i)",
         "(uint32_t)(kept | ~0U)",
         "the worker cannot become another user",
@@ -88,7 +88,7 @@ PRIVSEP = [
     ),
     Mutant(
         "worker-may-kill",
-        "daemon/platform/linux/confine.c",
+        "daemon/platform/linux/process/confine.c",
         "{SYS_kill, 1, ~0U, 0}",
         "{SYS_kill, 1, 0, 0}",
         "the filter checks arguments",
@@ -104,7 +104,7 @@ PRIVSEP = [
     ),
     Mutant(
         "starter-kills-any-unit",
-        "daemon/platform/linux/starter.c",
+        "daemon/platform/linux/process/starter.c",
         "!permits_have_unit(starter->settings->permits, id->group)",
         "false",
         "the starter kills only units of the configuration",
@@ -112,7 +112,7 @@ PRIVSEP = [
     ),
     Mutant(
         "worker-makes-namespaces",
-        "daemon/platform/linux/confine.c",
+        "daemon/platform/linux/process/confine.c",
         "{SYS_clone, 0, NAMESPACES, 0}",
         "{SYS_clone, 0, 0, 0}",
         "the worker can create no namespace",

@@ -12,7 +12,7 @@
 #include <windows.h>
 
 #include "daemon/platform/platform.h"
-#include "daemon/platform/windows/spawn.h"
+#include "daemon/platform/windows/process/spawn.h"
 #include "tests/daemon/fixtures/loop_fixture.h"
 #include "tests/suite.h"
 

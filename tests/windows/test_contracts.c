@@ -12,9 +12,9 @@
 #include "tests/windows/stand_ins/habits.h"
 
 #include "daemon/platform/sockets.h"
-#include "daemon/platform/windows/job.h"
 #include "daemon/platform/windows/loop.h"
-#include "daemon/platform/windows/scm.h"
+#include "daemon/platform/windows/process/job.h"
+#include "daemon/platform/windows/service/scm.h"
 
 static const char UNIT[] = "failoverd-scm";
 static const struct span NO_TIME = {0};

@@ -2,7 +2,7 @@
 /*
  * The order in which services are stopped.
  */
-#include "daemon/platform/windows/scm.h"
+#include "daemon/platform/windows/service/scm.h"
 
 #include <check.h>
 

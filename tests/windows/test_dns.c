@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "config/dns.h"
-#include "daemon/platform/windows/dns_api.h"
+#include "daemon/platform/windows/net/dns_api.h"
 #include "tests/suite.h"
 
 enum { SLOTS = 16, TTL_S = 30 };

@@ -16,7 +16,7 @@
 #include "daemon/platform/process.h"
 #include "daemon/platform/sockets.h"
 #include "daemon/platform/windows/directory_check.h"
-#include "daemon/platform/windows/users.h"
+#include "daemon/platform/windows/process/users.h"
 #include "tests/daemon/fixtures/place.h"
 #include "tests/suite.h"
 

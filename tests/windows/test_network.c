@@ -3,7 +3,7 @@
  * Addresses on interfaces of Windows, with a table of functions in place of the system's: it has
  * the addresses that were added to it, and says of them what the test wants.
  */
-#include "daemon/platform/windows/network.h"
+#include "daemon/platform/windows/net/network.h"
 
 #include <check.h>
 #include <stdlib.h>
@@ -11,8 +11,8 @@
 #include <wchar.h>
 
 #include "config/value.h"
-#include "daemon/platform/windows/fallback.h"
-#include "daemon/platform/windows/sockets.h"
+#include "daemon/platform/windows/net/fallback.h"
+#include "daemon/platform/windows/net/sockets.h"
 #include "tests/suite.h"
 
 enum { ROWS_MAX = 8, LINKS = 3, QUESTIONS = 3, ETHERNET = 7, SECOND = 12, FILTER = 13 };

@@ -14,9 +14,9 @@
 #include "daemon/platform/platform.h"
 #include "daemon/platform/service_check.h"
 #include "daemon/platform/service_reserve.h"
-#include "daemon/platform/windows/job.h"
-#include "daemon/platform/windows/scm.h"
-#include "daemon/platform/windows/service_group.h"
+#include "daemon/platform/windows/process/job.h"
+#include "daemon/platform/windows/service/scm.h"
+#include "daemon/platform/windows/service/service_group.h"
 #include "daemon/platform/windows/system.h"
 #include "tests/suite.h"
 

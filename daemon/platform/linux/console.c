@@ -12,7 +12,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "daemon/platform/linux/procfs.h"
+#include "daemon/platform/linux/process/procfs.h"
 #include "daemon/platform/sockets.h"
 
 const bool CONSOLE_IS_WINDOWS = false;

@@ -23,7 +23,7 @@
 #include <uv.h>
 
 #include "daemon/platform/files.h"
-#include "daemon/platform/linux/users.h"
+#include "daemon/platform/linux/process/users.h"
 
 /* Paths are resolved one name at a time, each relative to the previous descriptor, so what was
  * checked cannot be swapped. */

@@ -13,9 +13,9 @@
 #include <unistd.h>
 
 #include "config/text.h"
-#include "daemon/platform/linux/cgroup.h"
-#include "daemon/platform/linux/sockets.h"
-#include "daemon/platform/linux/starter_link.h"
+#include "daemon/platform/linux/net/sockets.h"
+#include "daemon/platform/linux/process/cgroup.h"
+#include "daemon/platform/linux/process/starter_link.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/run_as.h"
 #include "daemon/platform/sockets.h"

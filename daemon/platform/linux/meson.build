@@ -4,69 +4,69 @@ platform_sources = files(
   '../blocking.c',
   '../common.c',
   '../watchdog_pace.c',
-  'address.c',
-  'address_check.c',
-  'announce.c',
-  'apart.c',
-  'cgroup.c',
-  'child.c',
   'clock.c',
-  'confine.c',
-  'connections.c',
-  'conntrack.c',
   'console.c',
-  'containers.c',
-  'descendants.c',
-  'discard.c',
-  'dns_client.c',
   'exposure.c',
-  'fallback.c',
   'files.c',
   'firmware.c',
-  'flow_targets.c',
-  'fsuid.c',
-  'guard_channel.c',
-  'guard_host.c',
-  'guard_watch.c',
   'host_check.c',
   'host_log.c',
-  'installation.c',
-  'interface.c',
-  'kerberos.c',
   'library.c',
   'loop.c',
-  'netlink.c',
-  'permits.c',
-  'ping.c',
-  'port_reservation.c',
-  'process.c',
-  'process_list.c',
-  'procfs.c',
-  'readiness.c',
+  'net/address.c',
+  'net/address_check.c',
+  'net/announce.c',
+  'net/connections.c',
+  'net/conntrack.c',
+  'net/discard.c',
+  'net/dns_client.c',
+  'net/fallback.c',
+  'net/flow_targets.c',
+  'net/interface.c',
+  'net/netlink.c',
+  'net/ping.c',
+  'net/port_reservation.c',
+  'net/routes.c',
+  'net/sockets.c',
+  'net/subinterface.c',
+  'process/apart.c',
+  'process/cgroup.c',
+  'process/child.c',
+  'process/confine.c',
+  'process/containers.c',
+  'process/descendants.c',
+  'process/fsuid.c',
+  'process/guard_channel.c',
+  'process/guard_host.c',
+  'process/guard_watch.c',
+  'process/permits.c',
+  'process/process.c',
+  'process/process_list.c',
+  'process/procfs.c',
+  'process/readiness.c',
+  'process/remains.c',
+  'process/replaced_code.c',
+  'process/run_as.c',
+  'process/spawn.c',
+  'process/starter.c',
+  'process/starter_link.c',
+  'process/users.c',
   'reboot.c',
-  'remains.c',
-  'replaced_code.c',
-  'routes.c',
-  'run_as.c',
-  'service_check.c',
-  'service_group.c',
-  'service_reserve.c',
-  'service_undo.c',
+  'service/installation.c',
+  'service/service_check.c',
+  'service/service_group.c',
+  'service/service_reserve.c',
+  'service/service_undo.c',
+  'service/systemd_unit.c',
+  'service/unit_file.c',
   'share.c',
-  'sockets.c',
-  'spawn.c',
-  'starter.c',
-  'starter_link.c',
-  'subinterface.c',
-  'systemd_unit.c',
-  'unit_file.c',
-  'users.c',
+  'tls/kerberos.c',
   'watchdog.c',
   'watchdog_fire.c',
 )
 # A sanitizer traces the process to find leaks, and runs a program to name functions.
-platform_sources += custom_target('worker_calls.c', input: 'worker_calls.txt',
-  output: 'worker_calls.c', capture: true, command: [find_program('worker_calls.py'), '@INPUT@',
+platform_sources += custom_target('worker_calls.c', input: 'process/worker_calls.txt',
+  output: 'worker_calls.c', capture: true, command: [find_program('process/worker_calls.py'), '@INPUT@',
     get_option('b_sanitize') == 'none' ? [] : ['ptrace', 'execve', 'fork', 'getdents']])
 
 # The packet gate: a program for the kernel, compiled by clang and embedded. Without clang or libbpf
@@ -76,12 +76,12 @@ platform_dependencies = [mnl]
 platform_headers = []
 program_resources = {}
 if get_option('static')
-  platform_sources += files('service_manager_absent.c')
+  platform_sources += files('service/service_manager_absent.c')
   foreach name : ['failoverd', 'failoverd-tools']
     program_resources += {name: files('names_static.c')}
   endforeach
 else
-  platform_sources += files('systemd_bus.c', 'service_manager.c', 'unit_stop.c')
+  platform_sources += files('service/systemd_bus.c', 'service/service_manager.c', 'service/unit_stop.c')
   platform_dependencies += dependency('libsystemd').partial_dependency(compile_args: true,
     includes: true)
 endif
@@ -96,36 +96,36 @@ if get_option('werror')
   gate_flags += '-Werror'
 endif
 if gate_is_possible
-  gate_trial = run_command(gate_clang, gate_flags, '-fsyntax-only', files('gate.bpf.c'),
+  gate_trial = run_command(gate_clang, gate_flags, '-fsyntax-only', files('net/gate.bpf.c'),
     check: get_option('gate').enabled())
   gate_is_possible = gate_trial.returncode() == 0
 endif
 if gate_is_possible
-  gate_object = custom_target('gate.bpf.o', input: 'gate.bpf.c', output: 'gate.bpf.o',
+  gate_object = custom_target('gate.bpf.o', input: 'net/gate.bpf.c', output: 'gate.bpf.o',
     depfile: 'gate.bpf.o.d',
     command: [gate_clang, gate_flags, '-MD', '-MF', '@DEPFILE@', '-c', '@INPUT@', '-o', '@OUTPUT@'])
   gate_program = custom_target('gate_program.c', input: gate_object, output: 'gate_program.c',
-    capture: true, command: [find_program('embed.py'), '@INPUT@', 'gate_program',
-      'daemon/platform/linux/gate_load.h'])
-  platform_sources += files('gate.c', 'gate_attach.c', 'gate_load.c')
+    capture: true, command: [find_program('net/embed.py'), '@INPUT@', 'gate_program',
+      'daemon/platform/linux/net/gate_load.h'])
+  platform_sources += files('net/gate.c', 'net/gate_attach.c', 'net/gate_load.c')
   platform_sources += gate_program
   platform_dependencies += gate_bpf
 else
-  platform_sources += files('../gate_absent.c', 'gate_unbuilt.c')
+  platform_sources += files('../gate_absent.c', 'net/gate_unbuilt.c')
 endif
 summary('packet gate', gate_is_possible, bool_yn: true)
 
 # Certificates need only the headers of libcrypto. A static program cannot load it.
 libcrypto = dependency(get_option('static') ? '' : 'libcrypto', required: false)
 has_x509 = libcrypto.found()
-platform_sources += has_x509 ? files('x509.c') : files('../x509_absent.c')
+platform_sources += has_x509 ? files('tls/x509.c') : files('../x509_absent.c')
 platform_dependencies += libcrypto.partial_dependency(compile_args: true, includes: true)
 summary('certificates', has_x509, bool_yn: true)
 
 # Likewise, HTTP needs only the headers of libcurl.
 curl = dependency(get_option('static') ? '' : 'libcurl', required: false)
 if curl.found()
-  platform_sources += files('http.c', 'http_tag.c', 'libcurl.c', 'tls.c')
+  platform_sources += files('tls/http.c', 'tls/http_tag.c', 'tls/libcurl.c', 'tls/tls.c')
 else
   platform_sources += files('../http_absent.c')
 endif

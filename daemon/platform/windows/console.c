@@ -9,8 +9,8 @@
 #include <windows.h>
 
 #include "daemon/platform/sockets.h"
+#include "daemon/platform/windows/process/users.h"
 #include "daemon/platform/windows/system.h"
-#include "daemon/platform/windows/users.h"
 
 const bool CONSOLE_IS_WINDOWS = true;
 

@@ -11,8 +11,8 @@
 #include <stdio.h>
 #undef interface /* a COM macro; the configuration has fields of that name */
 
+#include "daemon/platform/windows/process/users.h"
 #include "daemon/platform/windows/system.h"
-#include "daemon/platform/windows/users.h"
 
 enum {
 	CONTROLS = WRITE_DAC | WRITE_OWNER | FILE_DELETE_CHILD | GENERIC_ALL,

@@ -20,9 +20,9 @@
 #include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/windows/file_names.h"
-#include "daemon/platform/windows/spawn.h"
+#include "daemon/platform/windows/process/spawn.h"
+#include "daemon/platform/windows/process/users.h"
 #include "daemon/platform/windows/system.h"
-#include "daemon/platform/windows/users.h"
 
 const char PLATFORM_SEPARATORS[] = "\\/";
 const bool PLATFORM_GIVES_FILES = false;

@@ -12,8 +12,8 @@
 
 #include "daemon/platform/gate.h"
 #include "daemon/platform/sockets.h"
-#include "daemon/platform/windows/network.h"
-#include "daemon/platform/windows/sockets.h"
+#include "daemon/platform/windows/net/network.h"
+#include "daemon/platform/windows/net/sockets.h"
 #include "daemon/platform/windows/system.h"
 
 enum { TOKEN_FACT_BYTES = 128 * 1024 }; /* A token has at most 1024 groups. */

@@ -20,7 +20,7 @@
 #include "daemon/platform/host_log.h"
 #include "daemon/platform/process.h"
 #include "daemon/platform/windows/file_names.h"
-#include "daemon/platform/windows/spawn.h"
+#include "daemon/platform/windows/process/spawn.h"
 #include "daemon/platform/windows/system.h"
 
 /* The line length and the queue length match those of log.c. */

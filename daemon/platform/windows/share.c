@@ -17,12 +17,12 @@
 #include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/service_check.h"
-#include "daemon/platform/windows/lsa.h"
-#include "daemon/platform/windows/scm.h"
-#include "daemon/platform/windows/service_main.h"
-#include "daemon/platform/windows/spawn.h"
+#include "daemon/platform/windows/process/lsa.h"
+#include "daemon/platform/windows/process/spawn.h"
+#include "daemon/platform/windows/process/users.h"
+#include "daemon/platform/windows/service/scm.h"
+#include "daemon/platform/windows/service/service_main.h"
 #include "daemon/platform/windows/system.h"
-#include "daemon/platform/windows/users.h"
 
 enum { PASSWORD_BYTES = 512, WORD_UNITS = 48, PAUSE_MS = 20, RERUN_MS = 180000, STREAMS = 2 };
 

@@ -16,8 +16,8 @@
 #include "tests/windows/injection/injector.h"
 #include "tests/windows/injection/sweep.h"
 
-#include "daemon/platform/windows/child.h"
-#include "daemon/platform/windows/job.h"
+#include "daemon/platform/windows/process/child.h"
+#include "daemon/platform/windows/process/job.h"
 
 #include <sddl.h>
 

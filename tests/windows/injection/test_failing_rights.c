@@ -13,7 +13,7 @@
 #include "tests/suite.h"
 #include "tests/windows/injection/injector.h"
 
-#include "daemon/platform/windows/lsa.h"
+#include "daemon/platform/windows/process/lsa.h"
 #include "daemon/platform/windows/system.h"
 
 static const char *const PRIVILEGE_CALLS[] = {"OpenProcessToken", "AdjustTokenPrivileges",

@@ -14,7 +14,7 @@
 #include "tests/windows/injection/injector.h"
 #include "tests/windows/injection/sweep.h"
 
-#include "daemon/platform/windows/service_group.h"
+#include "daemon/platform/windows/service/service_group.h"
 
 enum { PATIENCE_MS = 20000, SERVICES = 2 };
 /* The ending of the first is a part of its name, which takes the registry to find out. */
