@@ -116,7 +116,7 @@ def test_the_demo_installs_every_module_that_it_imports():
     """The tests install more, so nothing else would notice."""
     files = [
         file
-        for directory in ("tests", "tests/lab", "scripts/lib")
+        for directory in ("tests", "tests/lab", "scripts/lib", "scripts/benchmarks")
         for file in (paths.ROOT / directory).glob("*.py")
     ]
     imported = {
