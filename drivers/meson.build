@@ -4,9 +4,10 @@ drivers_directory = get_option('libexecdir') / 'failoverd/drivers'
 install_data('driver.py', 'drbd_netlink.py', 'drbd_users.py', install_dir: drivers_directory)
 install_data('drbd', install_dir: drivers_directory, install_mode: 'rwxr-xr-x')
 install_data('postgresql', install_dir: drivers_directory, install_mode: 'rwxr-xr-x')
-install_subdir('postgres', install_dir: drivers_directory, exclude_directories: '__pycache__')
 install_data('mariadb', install_dir: drivers_directory, install_mode: 'rwxr-xr-x')
-install_subdir('maria', install_dir: drivers_directory, exclude_directories: '__pycache__')
+install_subdir('failoverd_drivers', install_dir: drivers_directory,
+  exclude_directories: ['__pycache__', 'directory/__pycache__', 'mariadb/__pycache__',
+    'postgresql/__pycache__', 'redis/__pycache__'])
 install_data('aside.py', 'certificate.py', 'unit.py', 'trees.py', install_dir: drivers_directory)
 install_data('reach.py', 'seal.py', install_dir: drivers_directory)
 # Servers load these, so they must suit those programs, however ours are linked or instrumented.
@@ -33,8 +34,6 @@ foreach name, sources : libraries
 endforeach
 install_data('redis', 'directory', install_dir: drivers_directory, install_mode: 'rwxr-xr-x')
 install_data('redis', rename: 'valkey', install_dir: drivers_directory, install_mode: 'rwxr-xr-x')
-install_subdir('keyvalue', install_dir: drivers_directory, exclude_directories: '__pycache__')
-install_subdir('mirror', install_dir: drivers_directory, exclude_directories: '__pycache__')
 if unit_directory != 'no'
   install_data('failoverd-drivers.conf', install_dir: unit_directory / 'failoverd.service.d')
   install_data('failoverd-mariadb.conf', install_dir: unit_directory / 'mariadb.service.d')

@@ -3,7 +3,7 @@
  * The driver preloads libfailoverd-mariadb.so into mariadbd, for what no setting or plugin does.
  *
  * The library needs no header of the server, so one build fits all releases from 10.11.8. A server
- * that lacks one of the symbols does not load the library: see maria/guard.py.
+ * that lacks one of the symbols does not load the library: see mariadb/guard.py.
  */
 #pragma once
 

@@ -3,7 +3,7 @@
  * Refuses the statements by which even an administrator could lose acknowledged commits.
  *
  * The server calls its own functions directly, so the hooks are two of its virtual functions and a
- * few functions of the C library. maria/guard.py explains the variables of the environment, and
+ * few functions of the C library. mariadb/guard.py explains the variables of the environment, and
  * tests each running server with PROBE.
  */
 #include "mariadb.h"

@@ -149,7 +149,10 @@ def test_mariadb(top, version):
 def test_the_configuration_knows_the_parameters_that_each_driver_reads():
     refusals = ROOT / "tests/config/golden/193-replicated-parameters-refused.expect"
     known = re.findall(r"expected one of (.*)", refusals.read_text())
-    sources = "postgres/*.py", "drbd", "keyvalue/*.py", "mirror/*.py", "maria/*.py"
+    sources = [
+        f"failoverd_drivers/{part}/*.py" for part in ("postgresql", "redis", "directory", "mariadb")
+    ]
+    sources.insert(1, "drbd")
     for names, pattern in zip(known, sources, strict=True):
         text = "".join(file.read_text() for file in DRIVERS.glob(pattern))
         text = text.replace("wants_tls(", 'param("tls"')

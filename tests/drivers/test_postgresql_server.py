@@ -327,7 +327,7 @@ def test_a_receiver_that_does_not_read_does_not_prevent_a_clean_stop(alpha):
 #: BEGIN to END, in seconds.
 AWAKE_STARTUP = """
 import os, time, types
-from postgres import status
+from failoverd_drivers.postgresql import status
 
 now, begin, end = [0.0], float(os.environ["BEGIN"]), float(os.environ["END"])
 time.monotonic, time.sleep = lambda: sum(now), now.append

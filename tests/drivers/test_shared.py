@@ -72,7 +72,7 @@ def test_the_directory_agent_stops_receiving_although_a_cancellation_is_lost():
     """Before Python 3.12, asyncio.wait_for loses one that comes together with its result."""
     code = """
 import asyncio, contextlib, types
-from mirror import agent, replica
+from failoverd_drivers.directory import agent, replica
 
 @contextlib.asynccontextmanager
 async def source_at(*_):

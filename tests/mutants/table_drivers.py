@@ -41,7 +41,7 @@ DRIVERS = [
     ),
     Mutant(
         "postgresql-fsync-off",
-        "drivers/postgres/layout.py",
+        "drivers/failoverd_drivers/postgresql/layout.py",
         '"fsync": "on"',
         '"fsync": "off"',
         "a commit is on disk before it is acknowledged",
@@ -49,7 +49,7 @@ DRIVERS = [
     ),
     Mutant(
         "postgresql-trust",
-        "drivers/postgres/access.py",
+        "drivers/failoverd_drivers/postgresql/access.py",
         "{mask} scram-sha-256",
         "{mask} trust",
         "a replica needs the password",
@@ -57,7 +57,7 @@ DRIVERS = [
     ),
     Mutant(
         "postgresql-waits-for-one",
-        "drivers/postgres/status.py",
+        "drivers/failoverd_drivers/postgresql/status.py",
         "FIRST {len(nodes)}",
         "FIRST 1",
         "a commit waits for every copy of the in-sync set",
@@ -65,7 +65,7 @@ DRIVERS = [
     ),
     Mutant(
         "postgresql-driver-believes-any",
-        "drivers/postgres/upstream.py",
+        "drivers/failoverd_drivers/postgresql/upstream.py",
         "**tls.client_options(client.version()),",
         "",
         "the driver authenticates the primary",
@@ -73,7 +73,7 @@ DRIVERS = [
     ),
     Mutant(
         "postgresql-receiver-believes-any",
-        "drivers/postgres/upstream.py",
+        "drivers/failoverd_drivers/postgresql/upstream.py",
         "**tls.client_options(int(self.version)),",
         "",
         "the programs of PostgreSQL authenticate the primary",
@@ -89,7 +89,7 @@ DRIVERS = [
     ),
     Mutant(
         "redis-peer-may-do-all",
-        "drivers/keyvalue/server.py",
+        "drivers/failoverd_drivers/redis/server.py",
         '"+info", "+acl|users"',
         '"+@all"',
         "another node can only look at the server",
@@ -97,7 +97,7 @@ DRIVERS = [
     ),
     Mutant(
         "redis-replica-may-do-all",
-        "drivers/keyvalue/verbs.py",
+        "drivers/failoverd_drivers/redis/verbs.py",
         '"+psync"',
         '"+@all"',
         "a replica can only copy",
@@ -105,7 +105,7 @@ DRIVERS = [
     ),
     Mutant(
         "redis-without-tls",
-        "drivers/keyvalue/tls.py",
+        "drivers/failoverd_drivers/redis/tls.py",
         "return DERIVED if",
         "return NONE if",
         "a replica authenticates the primary by default",
@@ -113,7 +113,7 @@ DRIVERS = [
     ),
     Mutant(
         "redis-driver-believes-any",
-        "drivers/keyvalue/tls.py",
+        "drivers/failoverd_drivers/redis/tls.py",
         "made.check_hostname = False",
         "made.check_hostname = False; made.verify_mode = ssl.CERT_NONE",
         "the driver authenticates the primary",
@@ -121,7 +121,7 @@ DRIVERS = [
     ),
     Mutant(
         "directory-of-any-mode",
-        "drivers/mirror/verbs.py",
+        "drivers/failoverd_drivers/directory/verbs.py",
         " or facts.st_mode & 0o022",
         "",
         "root works in no directory that others can write",
@@ -129,7 +129,7 @@ DRIVERS = [
     ),
     Mutant(
         "directory-of-any-owner",
-        "drivers/mirror/verbs.py",
+        "drivers/failoverd_drivers/directory/verbs.py",
         "facts.st_uid != 0 or ",
         "",
         "root works in no directory of another user",
@@ -137,7 +137,7 @@ DRIVERS = [
     ),
     Mutant(
         "changed-directory-is-believed",
-        "drivers/mirror/agent.py",
+        "drivers/failoverd_drivers/directory/agent.py",
         "self.mark.is_dirty or self.watch.has_changed",
         "self.mark.is_dirty",
         "a directory that was changed while idle replaces nothing for good",
@@ -145,7 +145,7 @@ DRIVERS = [
     ),
     Mutant(
         "directory-serves-any-address",
-        "drivers/mirror/programs.py",
+        "drivers/failoverd_drivers/directory/programs.py",
         "return any(",
         "return True or any(",
         "only the nodes of the role get the files",
@@ -153,7 +153,7 @@ DRIVERS = [
     ),
     Mutant(
         "postgresql-old-secret-accepted",
-        "drivers/postgres/access.py",
+        "drivers/failoverd_drivers/postgresql/access.py",
         "put_in_force(server, REJECT)",
         "pass",
         "a replica accepts no earlier secret",
