@@ -20,10 +20,11 @@ check = declare_dependency(dependencies: libcheck, link_args: '-Wl,--wrap=_mark_
 # more than most tests: each looks for leaks at its end.
 in_one_process = ['CK_FORK=no']
 
-parts = ['proto', 'config', 'daemon', 'certificates', 'import', 'world', 'sim', 'scenario',
-  'reconciler']
+parts = ['proto', 'config', 'daemon', 'certificates', 'import', 'simulated/world',
+  'simulated/sim', 'simulated/scenario', 'simulated/reconciler']
 if host_machine.system() == 'linux'
-  parts += ['chaos', 'compatibility', 'fuzz', 'lab/tools', 'linux', 'recorded', 'search', 'tidy']
+  parts += ['real/chaos', 'compatibility', 'fuzz', 'lab/tools', 'linux', 'simulated/recorded',
+    'simulated/search', 'tidy']
   if get_option('b_sanitize') == 'none'
     parts += 'scripts'
   endif

@@ -12,17 +12,15 @@ import json
 import random
 import statistics
 import subprocess
-import sys
 
-from measure import ROOT, Row, median_and_worst
+from measure import Row, median_and_worst
 
 from lab import Lab, LabError, boottime
 from lab.ledger import TRUST
 
-sys.path.insert(0, str(ROOT / "tests/systemd"))
-from nodes import UNIT, make_database, why_impossible  # noqa: E402
-from nodes.base import write  # noqa: E402
-from nodes.database import HOME, ROLE, DatabaseCluster, DatabaseMachines  # noqa: E402
+from real.systemd.nodes import UNIT, make_database, why_impossible
+from real.systemd.nodes.base import write
+from real.systemd.nodes.database import HOME, ROLE, DatabaseCluster, DatabaseMachines
 
 RUNS, PEER_RUNS = 5, 3
 WRITERS = {"period": 0.01, "at_address": 0}

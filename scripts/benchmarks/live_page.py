@@ -13,7 +13,7 @@ from lab import Cluster, Lab, Role
 from lab.chromium import browse
 from lab.console import start_console
 from lab.page import WEB
-from nodes import UnitCluster, cockpit, make_base, make_product
+from real.systemd.nodes import UnitCluster, cockpit, make_base, make_product
 
 RUNS = 20
 BOUND_MS = 200

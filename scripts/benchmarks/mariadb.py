@@ -10,9 +10,9 @@ import statistics
 
 from database import FAULTS, RUNS, WRITERS, Failoverd, cost_at_rest, silence_ms
 from measure import Row, median_and_worst
-from nodes import UNIT, make_database, make_mariadb, why_impossible
-from nodes.base import write
-from nodes.database import ROLE, DatabaseMachines
+from real.systemd.nodes import UNIT, make_database, make_mariadb, why_impossible
+from real.systemd.nodes.base import write
+from real.systemd.nodes.database import ROLE, DatabaseMachines
 
 from lab import Lab, LabError
 

@@ -8,14 +8,13 @@ import shutil
 import signal
 import sys
 
-from measure import ROOT, median_and_worst, verdict_of
+from measure import median_and_worst, verdict_of
 
 from lab import Cluster, Lab, LabError, Role, boottime, paths
 
-sys.path.append(str(ROOT / "tests" / "systemd"))
 
-from nodes import BEACON, Beacons, UnitCluster, make_base, make_product  # noqa: E402
-from nodes import why_impossible as why_no_systemd  # noqa: E402
+from real.systemd.nodes import BEACON, Beacons, UnitCluster, make_base, make_product
+from real.systemd.nodes import why_impossible as why_no_systemd
 
 #: Each failure is the first within its window, so that none is delayed.
 WINDOW_S = 1

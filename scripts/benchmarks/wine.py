@@ -6,17 +6,15 @@ between two nodes under wine, in turns with another build."""
 import os
 import signal
 import statistics
-import sys
 
 from beside import compared
-from measure import ROOT, VIP, Row, median_and_worst, processor_seconds
+from measure import VIP, Row, median_and_worst, processor_seconds
 
 from lab import Cluster, Lab, LabError, Role, boottime
 from lab.daemon import read
 
-sys.path.append(str(ROOT / "tests" / "mixed"))
 
-from windows import ACTOR, PROGRAM, WindowsNodes, why_impossible  # noqa: E402
+from real.mixed.windows import ACTOR, PROGRAM, WindowsNodes, why_impossible
 
 PATIENCE = 60
 #: A daemon checks its host ten seconds after its start, and then only every ten minutes.

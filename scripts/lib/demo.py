@@ -10,9 +10,9 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.dont_write_bytecode = True
-sys.path[:0] = [str(ROOT / "tests"), str(ROOT / "tests/systemd")]
+sys.path.insert(0, str(ROOT / "tests"))
 
-import nodes  # noqa: E402
+from real.systemd import nodes  # noqa: E402
 from lab import (  # noqa: E402
     SHORTEST_MS,
     Cluster,
@@ -25,7 +25,7 @@ from lab import (  # noqa: E402
     why_impossible,
 )
 from lab.console import Console  # noqa: E402
-from nodes import database  # noqa: E402
+from real.systemd.nodes import database  # noqa: E402
 
 PAGE_PORT = 80
 ADDRESS = "10.77.0.100"

@@ -12,7 +12,7 @@ waiting_quick=(netns)
 
 computing_ci=(sanitizers-pure windows-pure systemd-image scenario sim lint unit-pure golden tidy)
 waiting_ci=(netns systemd windows chaos drivers powershell)
-alone_ci=(sanitizers sanitizers-program)
+alone_ci=(sanitizers sanitizers-daemon)
 
 # ansible follows systemd-image, whose system it uses. It computes for most of its time.
 computing_release=(mutants packages systemd-image sanitizers-pure ansible windows-pure sim fuzz
@@ -21,11 +21,11 @@ computing_release=(mutants packages systemd-image sanitizers-pure ansible window
 idle_release=(windows-sweeps)
 # netns keeps the processors busy, so the parts that run beside it are those that need them least.
 waiting_release=(netns keepalived routed systemd domain witness mixed services drivers
-	windows program chaos versions injection powershell unit)
-alone_release=(sanitizers sanitizers-program gate_silence netns-alone)
+	windows daemon chaos versions injection powershell unit)
+alone_release=(sanitizers sanitizers-daemon gate_silence netns-alone)
 
 computing_long=(packages search sim generated_mutants contracts model unit-pure)
-alone_long=(unit sanitizers-program chaos netns netns-alone drivers services vm stores agents
+alone_long=(unit sanitizers-daemon chaos netns netns-alone drivers services vm stores agents
 	injection fresh soak)
 
 computing_named=("${computing_release[@]}" model)
@@ -40,14 +40,13 @@ declare -A markers_of=([quick]=smoke [ci]="(smoke or ci)" [release]="not long" [
 # no test.
 declare -A suite_of=([unit-pure]=pure [unit]=unit [lint]=lint [golden]=golden [tidy]=tidy
 	[scenario]=scenario [sim]=sim [search]=search [gate_silence]=timing)
-declare -A directory_of=([netns]=tests/netns [netns-alone]=tests/netns [systemd]=tests/systemd
-	[services]=tests/systemd [mixed]=tests/mixed [chaos]=tests/chaos
-	[injection]=tests/mixed/injection
-	[packages]=tests/packages [vm]=tests/vm [versions]=tests/netns/versions [domain]=tests/netns/domain
-	[stores]=tests/netns/stores [agents]=tests/netns/heavy [powershell]=tests/powershell
-	[routed]=tests/netns/routed [keepalived]=tests/netns/keepalived [drivers]=tests/drivers
-	[fresh]=tests/fresh [soak]=tests/systemd/soak [program]=tests/daemon
-	[sanitizers-program]=tests/daemon [witness]=tests/witness [ansible]=tests/systemd/playbook)
+declare -A directory_of=([daemon]=tests/daemon [sanitizers-daemon]=tests/daemon
+	[netns-alone]=tests/real/netns)
+# Any other part of pytest has the name of its folder.
+for folder in chaos drivers fresh mixed mixed/injection netns packages powershell systemd vm witness \
+	netns/{agents,domain,keepalived,routed,stores,versions} systemd/{ansible,services,soak}; do
+	directory_of[${folder##*/}]=tests/real/$folder
+done
 
 processors=$(nproc)
 # Seconds for each test of Check, whose own limit of 4 s is near where machines are busy.
@@ -102,7 +101,7 @@ install_for() {
 		"${packages_runners[@]}" ${more[@]+"${more[@]}"}
 	[[ ! " $* " =~ \ (fuzz|sanitizers) ]] || need_sanitizers
 	[[ " ${more[*]:-} " != *" ipmitool "* ]] || need_fence_agent
-	[[ ! " $* " =~ (program|services|netns|mixed)\  || $set =~ ci|quick ]] ||
+	[[ ! " $* " =~ (daemon|services|netns|mixed)\  || $set =~ ci|quick ]] ||
 		need_if_offered chromium
 	[[ " $* " != *" contracts "* ]] || need_if_offered frama-c-base why3 cvc4
 	# The package depends on the daemons of Pacemaker and Corosync, which Debian would start.
@@ -147,7 +146,7 @@ part_model() {
 		skip "spin is not installed"
 		return
 	fi
-	command_part python3 tests/model/check.py
+	command_part python3 tests/proofs/model/check.py
 }
 
 part_contracts() {
@@ -160,10 +159,10 @@ part_contracts() {
 		fi
 	done
 	[ "$set" = long ] || which=(--short)
-	command_part python3 tests/contracts/check.py ${which[@]+"${which[@]}"}
+	command_part python3 tests/proofs/contracts/check.py ${which[@]+"${which[@]}"}
 }
 
-part_oracle() { command_part python3 tests/oracle/oracle.py; }
+part_oracle() { command_part python3 tests/simulated/oracle/oracle.py; }
 part_mutants() { command_part python3 tests/mutants/mutants.py; }
 part_generated_mutants() { command_part /usr/bin/python3 tests/mutants/generated.py; }
 
@@ -226,7 +225,7 @@ part_sanitizers() {
 }
 
 # The set release runs the other tests of the program without sanitizers, and long runs all with.
-part_sanitizers-program() {
+part_sanitizers-daemon() {
 	local -A sanitized_in=([ci]=ci [release]=ci [named]=ci)
 	sanitized pytest_part "${directory_of[$part]}" "${directory_of[witness]}" \
 		-m "${sanitized_in[$set]:-}" --dist loadgroup --numprocesses $((3 * processors))
@@ -283,7 +282,7 @@ run_marked() {
 
 run_directory() { run_marked "" "$@"; }
 
-part_program() { run_directory --dist loadgroup --numprocesses $((3 * processors)); }
+part_daemon() { run_directory --dist loadgroup --numprocesses $((3 * processors)); }
 part_witness() { run_directory; }
 
 # Each test has machines of its own, and waits for them most of the time.
@@ -292,7 +291,8 @@ part_netns() {
 	local -a others=()
 	# Each process would spend seconds on compiling the files that have no test of this set.
 	[ -z "${marks[$set]:-}" ] ||
-		mapfile -t others < <(grep -LE "mark\.(${marks[$set]})" tests/netns/test_*.py)
+		mapfile -t others < <(grep -rLE --include='test_*.py' "mark\.(${marks[$set]})" \
+			tests/real/netns)
 	run_marked "not alone" --numprocesses $((5 * processors)) "${others[@]/#/--ignore=}"
 }
 
@@ -313,15 +313,15 @@ part_systemd-image() {
 # Here tests share machines, and conftest.py says which.
 part_systemd() {
 	if [ "$set" = ci ]; then
-		run_directory --numprocesses 2
+		run_directory "${directory_of[services]}" --numprocesses 2
 	else
-		run_marked "not own_machines"
+		run_directory
 	fi
 }
 
 part_services() {
 	[ "$set" != long ] || local -x FAILOVERD_CAMPAIGN_FAULTS=100
-	run_marked own_machines --numprocesses $((processors + 1))
+	run_directory --numprocesses $((processors + 1))
 }
 
 part_ansible() {

@@ -2,7 +2,7 @@
 /*
  * What an edit of each key is while only some members have read it: whether the role has another
  * definition then, and whether its resources are others. A key without a row fails.
- * tests/netns/test_rolling.py rolls an edit of each class over real daemons.
+ * tests/real/netns/configuration/test_rolling.py rolls an edit of each class over real daemons.
  */
 #include <check.h>
 #include <stdio.h>

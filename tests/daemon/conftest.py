@@ -2,16 +2,12 @@
 """A cluster for each test that asks for one; nothing of it is left afterwards."""
 
 import contextlib
-import sys
-from pathlib import Path
 
 import pytest
 
-HERE = Path(__file__).resolve().parent
-sys.path += [str(HERE / "resource"), str(HERE.parent)]
 
-from lab import disarm_machine, hide_installation, verdict  # noqa: E402
-from lab.loopback import Cluster  # noqa: E402
+from lab import disarm_machine, hide_installation, verdict
+from lab.loopback import Cluster
 
 OPEN_CLUSTERS = []
 

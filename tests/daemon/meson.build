@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# The folders are those of daemon/. Each FOLDER/test_NAME.c is the test NAME. Linking takes longer
+# The folders are those of daemon/, and check/, tools/ and web/ for the other two programs.
+# Each FOLDER/test_NAME.c is the test NAME. Linking takes longer
 # than most tests, so those of a folder share one program: `test_daemon_FOLDER NAME`. Marks:
 #   pure, release   suites: see tests/meson.build
 #   timing          a matter of milliseconds: measured alone, by `scripts/test gate_silence`
@@ -16,35 +17,15 @@ daemon_tests = {
     'log_throttle': ['pure', 'portable'],
     'request': ['pure', 'portable'],
   },
-  'io': {
-    'handover': [],
-    'log': [],
-    'net': [],
-    'writer': [],
+  'check': {
+    'findings_all': ['pure', 'portable'],
   },
-  'replica': {
-    'driver_status': ['pure', 'portable'],
-  },
-  'run': {
+  'child': {
     'account': [],
     'output_lines': ['pure', 'portable'],
   },
-  'platform': {
-    'child': [],
-    'child_adopt': [],
-    'contract': ['portable'],
-    'gate': ['gate', 'slow'],
-    'gate_frames': ['gate', 'slow'],
-    'network': [],
-    'platform': [],
-    'reboot': ['own'],
-    'wakeup': ['portable'],
-    'watchdog_device': [],
-    'watchdog_pace': ['pure'],
-  },
-  'state': {
-    'state_file': ['pure', 'portable'],
-    'store': [],
+  'control': {
+    'control': [],
   },
   'enforce': {
     'address_lifetime': ['slow', 'release'],
@@ -65,6 +46,48 @@ daemon_tests = {
     'shared_memory': [],
     'watchdog_feeder': ['pure', 'portable', 'own'],
     'watchdog_rules': ['pure', 'portable'],
+  },
+  'fence': {
+    'fence': ['slow'],
+    'fence_command': ['slow'],
+    'fence_ipmilan': ['slow', 'release'],
+    'redact': ['slow'],
+  },
+  'io': {
+    'handover': [],
+    'log': [],
+    'writer': [],
+  },
+  'journal': {
+    'dates': ['pure', 'portable'],
+    'journal': [],
+    'why': ['pure', 'portable'],
+  },
+  'peers': {
+    'net': [],
+    'remote': [],
+    'resource_news': [],
+  },
+  'platform': {
+    'child': [],
+    'child_adopt': [],
+    'contract': ['portable'],
+    'gate': ['gate', 'slow'],
+    'gate_frames': ['gate', 'slow'],
+    'network': [],
+    'platform': [],
+    'reboot': ['own'],
+    'wakeup': ['portable'],
+    'watchdog_device': [],
+    'watchdog_pace': ['pure'],
+  },
+  'readiness': {
+    'hosts': [],
+    'match_look': [],
+    'match_looker': [],
+  },
+  'replica': {
+    'driver_status': ['pure', 'portable'],
   },
   'resource': {
     'address': ['own'],
@@ -95,50 +118,36 @@ daemon_tests = {
     'vip_apart': [],
     'vip_link': [],
   },
-  'fence': {
-    'fence': ['slow'],
-    'fence_command': ['slow'],
-    'fence_ipmilan': ['slow', 'release'],
-    'redact': ['slow'],
+  'state': {
+    'state_file': ['pure', 'portable'],
+    'store': [],
   },
-  'witness': {
-    'agenda': [],
+  'status': {
+    'status_verdict': ['pure', 'portable'],
+    'status_voters': ['pure', 'portable'],
+  },
+  'tools': {
+    'acknowledged': ['pure', 'portable'],
+    'audit': ['pure', 'portable'],
+    'config_versions': [],
+    'join': [],
+    'new_role': ['pure', 'portable'],
+    'role_order': ['pure', 'portable'],
+  },
+  'vote_store': {
     'vote_store': ['own'],
     'witness': ['own'],
     'witness_caches': ['own'],
     'witness_directory': [],
     'witness_seal': [],
   },
-  'observe': {
-    'dates': ['pure', 'portable'],
-    'hosts': [],
-    'journal': [],
-    'match_look': [],
-    'match_looker': [],
-    'remote': [],
-    'resource_news': [],
-    'status_verdict': ['pure', 'portable'],
-    'status_voters': ['pure', 'portable'],
-    'why': ['pure', 'portable'],
-  },
-  'check': {
-    'findings_all': ['pure', 'portable'],
-  },
-  'control': {
-    'control': [],
-  },
-  'tools': {
-    'acknowledged': ['pure', 'portable'],
-    'audit': ['pure', 'portable'],
+  'web': {
     'console_session': ['pure', 'own', 'web'],
     'console_words': ['pure', 'own', 'web'],
     'web_verdicts': ['pure', 'own', 'web'],
   },
-  'cli': {
-    'config_versions': [],
-    'join': [],
-    'new_role': ['pure', 'portable'],
-    'role_order': ['pure', 'portable'],
+  'witness': {
+    'agenda': [],
   },
 }
 

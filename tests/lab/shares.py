@@ -10,14 +10,12 @@ import os
 import re
 import shutil
 import sys
-from pathlib import Path
 
 from . import paths
 from .cluster import Role
 from .host import boottime
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "witness"))
-import servers  # noqa: E402
+from real.witness import servers
 
 VIP = "10.77.0.100/24"
 SERVER_INDEX = 60

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Captures journals for the golden stories; tests/daemon/observe/test_history.py says how."""
+"""Captures journals for the golden stories; tests/daemon/journal/test_history.py says how."""
 
 import json
 import os
@@ -27,7 +27,7 @@ def capture(cluster, fault, role):
     if "FAILOVERD_CAPTURE" not in os.environ:
         return
     cluster.pass_time(1)  # another thread writes the journal
-    (paths.ROOT / "tests/daemon/observe/stories/faults" / f"{fault}.jsonl").write_text(
+    (paths.ROOT / "tests/daemon/journal/stories/faults" / f"{fault}.jsonl").write_text(
         "".join(
             line
             for name in cluster.nodes

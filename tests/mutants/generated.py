@@ -79,7 +79,7 @@ void __wrap__tcase_add_test(TCase *to, const TTest *test, int signal, int code, 
 }
 void __wrap__ck_assert_failed() { _exit(1); }
 void __wrap__mark_point() {}
-/* That of tests/world/copy.c takes most of the time of a scenario. */
+/* That of tests/simulated/world/copy.c takes most of the time of a scenario. */
 void __wrap_copy_replace() {}
 """
 WRAPS = "-Wl,--wrap=_tcase_add_test,--wrap=_ck_assert_failed,--wrap=_mark_point,--wrap=copy_replace"

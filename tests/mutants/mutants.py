@@ -96,16 +96,20 @@ class Build:
         """What the build directory makes for this test, and then its arguments."""
         kind, _, name = killer.partition("/")
         if killer.partition(":")[0] == "sim":
-            return ["tests/sim/sim"]
+            return ["tests/simulated/sim/sim"]
         if killer == "oracle":  # With this argument it does not count as a pure test.
-            return ["tests/scenario/scenario", "--rewrite"]
+            return ["tests/simulated/scenario/scenario", "--rewrite"]
         if ".py" in killer:
             return ["daemon/failoverd"]
         if kind in STORIES:
-            return [f"tests/{kind}/{kind}"]
+            return [f"tests/simulated/{kind}/{kind}"]
         if kind == "daemon" and (test := self.test_of(killer)):
             return [f"tests/daemon/{pathlib.Path(test['cmd'][0]).name}", *test["cmd"][1:]]
-        return [f"tests/sim/test_{name}" if kind == "sim" else f"tests/{kind}/test_{kind}_{name}"]
+        return [
+            f"tests/simulated/sim/test_{name}"
+            if kind == "sim"
+            else f"tests/{kind}/test_{kind}_{name}"
+        ]
 
     def make(self, programs: set[str]) -> None:
         made = subprocess.run(
@@ -212,7 +216,9 @@ class Bench:
         """The first cases of the comparison with Pacemaker."""
         options = ["--build", str(self.build.directory), "--cases", "100", "--no-shrink"]
         options += ["--scenario", self.program("oracle", changed, place)]
-        ran = run([sys.executable, str(self.build.root / "tests/oracle/oracle.py"), *options])
+        ran = run(
+            [sys.executable, str(self.build.root / "tests/simulated/oracle/oracle.py"), *options]
+        )
         last = (ran.stdout + ran.stderr).strip().rpartition("\n")[2]
         return "" if ran.returncode == 0 else f"oracle: {last}"
 

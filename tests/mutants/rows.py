@@ -41,6 +41,12 @@ def mutated(root: pathlib.Path, mutant: Mutant) -> str:
     return text
 
 
+def folder_of(root: pathlib.Path, kind: str) -> pathlib.Path:
+    """A row names a folder of tests without its group, such as `real`."""
+    groups = [root / "tests" / group / kind for group in ("real", "simulated")]
+    return next((folder for folder in groups if folder.is_dir()), root / "tests" / kind)
+
+
 def find_test(root: pathlib.Path, killer: str) -> pathlib.Path | None:
     """The file of the test, None for the random ones; see Mutant.killers. Raises Stale."""
     if killer.partition(":")[0] in ("sim", "oracle"):
@@ -48,7 +54,7 @@ def find_test(root: pathlib.Path, killer: str) -> pathlib.Path | None:
     where, _, function = killer.partition("::")
     kind, _, name = where.partition("/")
     file = name if ".py" in name else f"{name}.txt" if kind in STORIES else f"test_{name}.c"
-    found = list((root / "tests" / kind).rglob(file))
+    found = list(folder_of(root, kind).rglob(file))
     if len(found) != 1 or function and f"def {function}(" not in found[0].read_text():
         raise Stale(f"there is no test {killer}")
     return found[0]

@@ -119,7 +119,7 @@ HOST = [
         "\trenewer->count += effects->count;\n",
         "",
         "what is decided beside a blocked loop is carried out afterwards",
-        killers=("netns/test_blocked_loop.py::test_the_network_lock_costs_no_lease",),
+        killers=("netns/enforce/test_blocked_loop.py::test_the_network_lock_costs_no_lease",),
     ),
     Mutant(
         "nodes-ignore-orphan",
@@ -136,7 +136,7 @@ HOST = [
         "\t(void)clean_up;\n",
         "what an earlier life left is down before the first heartbeat says `none`",
         killers=(
-            "netns/test_remains.py::"
+            "netns/enforce/test_remains.py::"
             "test_an_address_without_a_record_is_removed_before_the_node_joins",
         ),
     ),

@@ -205,7 +205,9 @@ LAYERS = [
         "has_script(memory, atomic_load(&role->id))",
         "false",
         "the guard replaces a hung worker when a stop command is due",
-        ("netns/test_guard.py::test_a_hung_worker_is_replaced_as_soon_as_a_stop_command_is_due",),
+        (
+            "netns/enforce/test_guard.py::test_a_hung_worker_is_replaced_as_soon_as_a_stop_command_is_due",
+        ),
     ),
     Mutant(
         "skipped-stop-is-down",

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * A few members in one process on a perfect network with one clock: for tests of single rules,
- * where the simulated world of tests/world would hide what is tested. Disks write at once,
- * resources start and stop at once unless told otherwise.
+ * where the simulated world of tests/simulated/world would hide what is tested. Disks write at
+ * once, resources start and stop at once unless told otherwise.
  */
 #pragma once
 

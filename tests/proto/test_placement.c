@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * proto/policy/placement.c: the order in which roles are decided, and who gives way. What comes of
- * it in a cluster is told in tests/scenario.
+ * it in a cluster is told in tests/simulated/scenario.
  */
 #include "proto/policy/placement.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The scheduler on plain sets: the order of its costs, families, and what holds for any input.
- * tests/sim/test_forecast.c compares its results with what members then do.
+ * tests/simulated/sim/test_forecast.c compares its results with what members then do.
  */
 #include <check.h>
 #include <string.h>

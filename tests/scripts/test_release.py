@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """scripts/release in a temporary repository, after the real scripts/test has run two fake parts.
-The real scripts/package-all is tested in tests/packages."""
+The real scripts/package-all is tested in tests/real/packages."""
 
 import os
 import shutil

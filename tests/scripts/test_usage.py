@@ -46,7 +46,7 @@ def test_help_needs_no_packages_and_no_build(run, name):
     [
         ("test lnit", "scripts/test --list release"),
         ("test --lsit", "unknown option --lsit"),
-        ("test tests/netns/test_hooks.py", "tests/README.md"),
+        ("test tests/real/netns/resources/test_hooks.py", "tests/README.md"),
         ("test quick lint", "run `scripts/test lint`"),
         ("demo databse", "unknown argument databse"),
         ("fetch-sources --if-mising", "unknown argument --if-mising"),

@@ -20,7 +20,7 @@ def violations(text):
     for path in re.findall(r"`((?:proto|config|daemon|tools|drivers|tests|man)/[\w/.-]*)`", text):
         if not (ROOT / path).exists():
             yield f"{path} does not exist"
-    searches = (ROOT / "tests" / "model" / "searches.py").read_text()
+    searches = (ROOT / "tests/proofs/model" / "searches.py").read_text()
     files = {mutant.name: mutant.file for mutant in MUTANTS}
     rules = re.findall(
         r"^\| .* \| `([\w/]+\.(?:c|py))` \| (?:`(\w+)` )?\| `([\w-]+)` \|$", text, re.M
@@ -35,7 +35,7 @@ def violations(text):
 
 
 def unlisted_assumptions(readme):
-    source = (ROOT / "tests" / "world" / "assumptions.c").read_text()
+    source = (ROOT / "tests/simulated/world" / "assumptions.c").read_text()
     texts = re.findall(r'\[ASSUMPTION_\w+\] = "(.*)"', source)
     if not texts:
         yield "no table of assumptions"

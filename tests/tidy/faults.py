@@ -29,7 +29,7 @@ def numbers(text):
 
 def titles(tests):
     """(number, name of the test) of each title below `tests`."""
-    for file in sorted([*tests.glob("scenario/*.txt"), *tests.glob("reconciler/*.txt")]):
+    for file in sorted(tests.glob("simulated/*/*.txt")):
         found = re.match(r"# " + TITLE, file.read_text())
         for number in numbers(found[1]) if found else []:
             yield number, f"{file.parent.name}/{file.stem}"

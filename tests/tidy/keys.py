@@ -4,8 +4,8 @@
 
 usage: keys.py KEYS ROOT
 
-KEYS is the program that prints the schema. A test of tests/netns or tests/systemd claims keys with
-`@pytest.mark.keys(SECTION="KEY KEY", ...)`, and fails unless a daemon ran with them: see
+KEYS is the program that prints the schema. A test of tests/real/netns or tests/real/systemd claims
+keys with `@pytest.mark.keys(SECTION="KEY KEY", ...)`, and fails unless a daemon ran with them: see
 tests/lab/claims.py. Exits 1 if a key has no claim, or a claim has no key.
 """
 
@@ -15,13 +15,13 @@ import subprocess
 import sys
 
 #: Their fixtures verify the claims.
-DIRECTORIES = ("tests/netns", "tests/systemd", "tests/mixed")
+DIRECTORIES = ("tests/real/netns", "tests/real/systemd", "tests/real/mixed")
 EXCUSES = ("pytest.mark.skip", "pytest.mark.xfail")
 
 
 def claims(root):
     """(file, section, key) for each claim of a test that pytest runs."""
-    for path in sorted(p for place in DIRECTORIES for p in (root / place).glob("test_*.py")):
+    for path in sorted(p for place in DIRECTORIES for p in (root / place).rglob("test_*.py")):
         tests = {
             node.name: node
             for node in ast.parse(path.read_text()).body

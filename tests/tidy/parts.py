@@ -8,13 +8,14 @@ Prints each test of meson in no suite that a part runs, and each file of tests t
 nor a part knows. Exits 1 if there was one.
 """
 
+import configparser
 import json
 import pathlib
 import re
 import subprocess
 import sys
 
-FILES = ("**/test_*.c", "**/test_*.py", "scenario/*.txt", "reconciler/*.txt")
+FILES = ("**/test_*.c", "**/test_*.py", "simulated/scenario/*.txt", "simulated/reconciler/*.txt")
 #: Not in every build. For these it is enough that their meson.build has the name.
 OPTIONAL = re.compile(r"tests/(windows/|daemon/\w+/test_(gate|web))")
 
@@ -37,9 +38,13 @@ def suites_of(test):
     return {suite.partition(":")[2] for suite in test["suite"]}
 
 
-def directory_of(name):
-    """pytest descends into the folders of tests/daemon; those of the other parts are parts."""
-    return "tests/daemon" if name.parts[1] == "daemon" else name.parent.as_posix()
+def directory_of(name, root):
+    """Returns the folder of the part. pytest descends into all folders that are not parts."""
+    settings = configparser.ConfigParser()
+    settings.read(root / "tests/pytest.ini")
+    nested = settings.get("pytest", "norecursedirs", fallback="").split()
+    depth = 3 if name.parts[1] == "real" else 2
+    return "/".join(name.parts[: depth + (name.parts[depth] in nested)])
 
 
 def nearest_build_file(file):
@@ -54,7 +59,7 @@ def violations(root, selected, tests, targets):
     known = files_run_by(tests, targets)
     for file in sorted(file for pattern in FILES for file in (root / "tests").glob(pattern)):
         name = file.relative_to(root)
-        if file in known or file.suffix == ".py" and directory_of(name) in selected:
+        if file in known or file.suffix == ".py" and directory_of(name, root) in selected:
             continue
         if OPTIONAL.match(name.as_posix()) and re.search(
             rf"'({file.stem.removeprefix('test_')}|{file.name})'",
@@ -72,7 +77,7 @@ def stranded(root, selected, tests):
             yield f"{test['name']}: it is marked as long, {advice}"
     for file in sorted(root.glob("tests/**/test_*.py")):
         name = file.relative_to(root)
-        if "pytest.mark.long" in file.read_text() and directory_of(name) not in selected:
+        if "pytest.mark.long" in file.read_text() and directory_of(name, root) not in selected:
             yield f"{name}: it has a long test, {advice}"
 
 

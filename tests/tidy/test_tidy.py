@@ -50,7 +50,11 @@ PLANTED = {
         "daemon/a.h:401: lengths",
     ),
     "a long Python file": ("a.py", f"# {tidy.SPDX}\n" * 801, "a.py:801: lengths"),
-    "a long test": ("tests/world/a.c", HEAD + "int a;\n" * 797, "tests/world/a.c:801: lengths"),
+    "a long test": (
+        "tests/simulated/world/a.c",
+        HEAD + "int a;\n" * 797,
+        "tests/simulated/world/a.c:801: lengths",
+    ),
     "blanks at a line end": ("proto/a.c", HEAD + "int a; \n", "proto/a.c:5: whitespace"),
     "no newline at the end": ("proto/a.c", HEAD + "int a;", "proto/a.c:5: whitespace"),
     "a long function": (
@@ -140,7 +144,7 @@ CLEAN = {
     "daemon/b.c": HEAD + "\tops->system(b), ops.popen(c), subsystem(d);\n" + "int a;\n" * 395,
     "daemon/c.c": HEAD + '#include <sys/stat.h>\n\n/* as SIGTERM */\n\tops->kill("SIGHUP");\n',
     "daemon/platform/linux/c.c": HEAD + "#include <unistd.h>\n#ifdef IFA_F_NODAD\n#endif\n",
-    "tests/world/d.c": HEAD + "int a;\n" * 496,
+    "tests/simulated/world/d.c": HEAD + "int a;\n" * 496,
     "scripts/e": "#!/bin/sh\n# SPDX-License-Identifier: Apache-2.0\ntrue\n",
     "build-x/f.c": "int a;   \n",
     "subprojects/g/h.c": "int a;   \n",
@@ -280,7 +284,7 @@ class Cycles(unittest.TestCase):
 ENTRIES = "".join(f"### {n}. a\nNote: why\n" for n in range(1, faults.FAULTS + 1))
 THIRD = "### 3. a\nNote: why\n"
 TITLED = {
-    "a story": ("tests/scenario/a.txt", "# Fault 3: x\n", None),
+    "a story": ("tests/simulated/scenario/a.txt", "# Fault 3: x\n", None),
     "a story that is named": (
         faults.LIST,
         ENTRIES.replace(THIRD, "### 3. a\n- `scenario/ok`\n"),
@@ -294,14 +298,14 @@ TITLED = {
     "a fault nobody shows": (faults.LIST, ENTRIES.replace(THIRD, "### 3. a\n"), "fault 3: no test"),
     "a fault that is missing": (faults.LIST, ENTRIES.replace("### 4. a", "4 a"), "the list has to"),
     "a number beyond the list": (
-        "tests/scenario/a.txt",
+        "tests/simulated/scenario/a.txt",
         "# Faults 3 and 99: x\n",
         "scenario/a: there is no fault 99",
     ),
     "one in Python": (
-        "tests/netns/test_a.py",
+        "tests/real/netns/test_a.py",
         'def test_b(c, d):\n    """Fault 99: x."""\n',
-        "netns/test_a.py::test_b: there",
+        "real/netns/test_a.py::test_b: there",
     ),
     "one in C": (
         "tests/daemon/test_a.c",
@@ -314,7 +318,11 @@ TITLED = {
 class Faults(unittest.TestCase):
     def test_a_list_that_is_not_true_is_reported(self):
         for name, (path, text, expected) in TITLED.items():
-            tree = {faults.LIST: ENTRIES, "tests/scenario/ok.txt": "# Fault 3: y\n", path: text}
+            tree = {
+                faults.LIST: ENTRIES,
+                "tests/simulated/scenario/ok.txt": "# Fault 3: y\n",
+                path: text,
+            }
             with self.subTest(name), plant(tree) as root:
                 found = list(faults.violations(pathlib.Path(root)))
                 if expected is None:
@@ -430,7 +438,7 @@ class Mutants(unittest.TestCase):
             "drivers/a": "c = a < b\n",
             "proto/a.c": "if (a < b)\n\tif (b)\n",
             "tests/proto/test_a.c": "",
-            "tests/scenario/a.txt": "",
+            "tests/simulated/scenario/a.txt": "",
             "tests/daemon/test_a.py": "def test_a(b):\n",
         }
         row = mutant.Mutant(
@@ -458,9 +466,11 @@ class Parts(unittest.TestCase):
             "a/test_built.c",
             "b/test_run.py",
             "b/below/test_left.py",
-            "scenario/left.txt",
+            "b/subject/test_run.py",
+            "simulated/scenario/left.txt",
         )
-        with plant({f"tests/{name}": "\n" for name in files}) as place:
+        settings = {"tests/pytest.ini": "[pytest]\nnorecursedirs = below\n"}
+        with plant({f"tests/{name}": "\n" for name in files} | settings) as place:
             root = pathlib.Path(place).resolve()
             targets = [
                 {
@@ -480,7 +490,7 @@ class Parts(unittest.TestCase):
                 "no part runs the test left of p",
                 "tests/a/test_built.c",
                 "tests/b/below/test_left.py",
-                "tests/scenario/left.txt",
+                "tests/simulated/scenario/left.txt",
             ],
         )
 
@@ -539,7 +549,7 @@ class Keys(unittest.TestCase):
     MARK = '@pytest.mark.keys(node="port")\n'
     TEST = "def test_a(make):\n    make(port=1)\n"
 
-    def violations(self, text, path="tests/netns/test_a.py"):
+    def violations(self, text, path="tests/real/netns/test_a.py"):
         with plant({path: text}) as root:
             return list(keys.violations(self.SCHEMA, root))
 
@@ -572,7 +582,7 @@ class Recipes(unittest.TestCase):
     TEST = "def test_a(make):\n    make()\n"
 
     def violations(self, text, files=MANUAL):
-        with plant({**files, "tests/netns/test_a.py": text}) as root:
+        with plant({**files, "tests/real/netns/test_a.py": text}) as root:
             return list(recipes.violations(root))
 
     def test_a_marked_test_covers_a_recipe(self):

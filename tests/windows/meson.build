@@ -80,7 +80,7 @@ test('shutdown', python, args: [files('shutdown.py'), failoverd_exe],
   suite: ['unit', 'release'], is_parallel: false, timeout: 240)
 test('dependencies', python, args: [files('dependencies.py'), failoverd_exe, actor],
   suite: ['unit', 'release'], is_parallel: false, timeout: 240)
-executable('product', 'product.c', link_args: '-lws2_32') # for tests/mixed
+executable('product', 'product.c', link_args: '-lws2_32') # for tests/real/mixed
 test('examples', python, suite: ['unit', 'release'], is_parallel: false, timeout: 360,
   args: [files('examples.py'), failoverd_exe, actor,
     meson.project_source_root() / 'examples/windows'])

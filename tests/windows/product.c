@@ -49,7 +49,7 @@ static void WINAPI serve(DWORD count, char **words)
 	HANDLE file = CreateFileA(__argv[2], FILE_APPEND_DATA, FILE_SHARE_READ | FILE_SHARE_WRITE,
 	                          NULL, OPEN_ALWAYS, 0, NULL);
 	SERVICE_STATUS_HANDLE handle = RegisterServiceCtrlHandlerExA(words[0], on_control, stop);
-	/* All lines have one length: see tests/mixed/instances.py. */
+	/* All lines have one length: see tests/real/mixed/instances.py. */
 	const int length = snprintf(line, sizeof line, "%-9s %010lu.%010lu\n", __argv[3],
 	                            GetCurrentProcessId(), GetTickCount());
 	(void)count;

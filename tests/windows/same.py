@@ -21,12 +21,13 @@ from lab.host import WINE_COMPLAINT  # noqa: E402
 SKIPPED = 77
 REFUSED = "tests/config/golden/035-commands.ini"
 RECORDINGS = [
-    f"tests/recorded/owner-loses-power/{name}.recording" for name in ("alpha", "beta", "gamma")
+    f"tests/simulated/recorded/owner-loses-power/{name}.recording"
+    for name in ("alpha", "beta", "gamma")
 ]
 #: Program below the build for Linux, its number on the command line, arguments.
 ROWS = [
-    ("tests/sim/sim", 0, ["--seeds", "6", "--verbose"]),
-    ("tests/sim/sim", 0, ["--first", "7", "--takeovers", "500"]),
+    ("tests/simulated/sim/sim", 0, ["--seeds", "6", "--verbose"]),
+    ("tests/simulated/sim/sim", 0, ["--first", "7", "--takeovers", "500"]),
     ("daemon/failoverd", 1, ["version"]),
     ("daemon/failoverd", 1, ["help"]),
     ("daemon/failoverd", 1, ["check", "--config", REFUSED, "--key", "no.key"]),

@@ -445,7 +445,7 @@ START_TEST(adding_an_address_again_renews_it)
 }
 END_TEST
 
-/* A busy machine may leave a trial undecided. One that passes is in tests/mixed. */
+/* A busy machine may leave a trial undecided. One that passes is in tests/real/mixed. */
 START_TEST(faulty_lifetimes_do_not_pass_the_trial)
 {
 	const struct network_address spare = role_address("169.254.255.1", "Ethernet");

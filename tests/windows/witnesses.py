@@ -23,8 +23,8 @@ from service import REFUSED, free_port, run
 
 from lab import tls
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "witness"))
-import servers  # noqa: E402
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from real.witness import servers  # noqa: E402
 
 CONFIG = """[cluster]
 name = ledger

@@ -66,7 +66,8 @@ platform_sources = files(
 )
 # A sanitizer traces the process to find leaks, and runs a program to name functions.
 platform_sources += custom_target('worker_calls.c', input: 'process/worker_calls.txt',
-  output: 'worker_calls.c', capture: true, command: [find_program('process/worker_calls.py'), '@INPUT@',
+  output: 'worker_calls.c', capture: true,
+  command: [find_program('process/worker_calls.py'), '@INPUT@',
     get_option('b_sanitize') == 'none' ? [] : ['ptrace', 'execve', 'fork', 'getdents']])
 
 # The packet gate: a program for the kernel, compiled by clang and embedded. Without clang or libbpf
@@ -81,7 +82,8 @@ if get_option('static')
     program_resources += {name: files('names_static.c')}
   endforeach
 else
-  platform_sources += files('service/systemd_bus.c', 'service/service_manager.c', 'service/unit_stop.c')
+  platform_sources += files('service/systemd_bus.c', 'service/service_manager.c',
+    'service/unit_stop.c')
   platform_dependencies += dependency('libsystemd').partial_dependency(compile_args: true,
     includes: true)
 endif

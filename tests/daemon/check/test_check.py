@@ -8,7 +8,7 @@ import subprocess
 import pytest
 
 from lab.loopback import USER
-from typed import CONFIG, DONE, PORT_LINE, REFUSED, Host, failoverd
+from daemon.typed import CONFIG, DONE, PORT_LINE, REFUSED, Host, failoverd
 
 
 @pytest.fixture(name="host")

@@ -9,7 +9,7 @@ import threading
 
 import pytest
 
-from typed import REFUSED, failoverd
+from daemon.typed import REFUSED, failoverd
 
 MARKUP = "<img src=//x onerror=a()>\"'&amp;</td></pre>"
 #: Elements without an end (https://html.spec.whatwg.org/#void-elements).

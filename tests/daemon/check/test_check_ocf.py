@@ -6,7 +6,7 @@ import pathlib
 
 import pytest
 
-from typed import DONE, REFUSED, USER, Host
+from daemon.typed import DONE, REFUSED, USER, Host
 
 AGENTS = pathlib.Path("/usr/lib/ocf/resource.d/heartbeat")
 

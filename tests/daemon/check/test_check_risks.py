@@ -7,7 +7,7 @@ import subprocess
 
 import pytest
 
-from typed import BINARY, PORT_LINE, USER, Host
+from daemon.typed import BINARY, PORT_LINE, USER, Host
 
 
 @pytest.fixture(name="host")

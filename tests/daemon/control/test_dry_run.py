@@ -9,8 +9,8 @@ import subprocess
 import pytest
 
 from lab.loopback import BINARY, DONE, PATIENCE, REFUSED, background, until
-from test_replicated import Pair
-from test_restart import acts, script
+from daemon.resource.test_replicated import Pair
+from daemon.resource.test_restart import acts, script
 
 #: mail follows web, which shares a disk with files. batch has to make room for web.
 ROLES = """\

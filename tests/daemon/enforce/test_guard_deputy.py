@@ -8,7 +8,7 @@ import pathlib
 import signal
 
 import pytest
-from test_guard_process import (
+from daemon.enforce.test_guard_process import (
     another_worker,
     answers,
     begin_reload,

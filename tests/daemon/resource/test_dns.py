@@ -11,7 +11,7 @@ import subprocess
 import pytest
 
 from lab.loopback import BINARY, DONE, PATIENCE, REFUSED, USAGE, free_port, owner_of, until
-from typed import Host
+from daemon.typed import Host
 
 NAME = "db.example.org"
 KEY = 'key "failover" { algorithm hmac-sha256; secret "ZmFpbG92ZXIgdGVzdCBrZXk="; };\n'

@@ -7,7 +7,7 @@ import shutil
 import signal
 
 import pytest
-from test_everywhere import make_farm  # noqa: F401 (a fixture)
+from daemon.resource.test_everywhere import make_farm  # noqa: F401 (a fixture)
 
 from lab.loopback import DONE, REFUSED, runs, until
 from lab.status import named

@@ -17,7 +17,7 @@ import pytest
 from lab import paths
 from lab.loopback import USER, free_port, until
 from lab.manual import Manual
-from typed import DONE, REFUSED, USAGE, Host, failoverd
+from daemon.typed import DONE, REFUSED, USAGE, Host, failoverd
 
 
 @pytest.fixture(name="host")

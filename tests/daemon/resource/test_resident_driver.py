@@ -5,7 +5,7 @@ import os
 import signal
 
 import pytest
-from test_replicated import make_pair  # noqa: F401 (fixture)
+from daemon.resource.test_replicated import make_pair  # noqa: F401 (fixture)
 
 from lab.loopback import runs, until
 

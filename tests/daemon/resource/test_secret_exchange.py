@@ -4,7 +4,7 @@
 import shutil
 
 import pytest
-from test_replicated import QUICK, Pair
+from daemon.resource.test_replicated import QUICK, Pair
 
 from lab.loopback import DONE, USER, until
 

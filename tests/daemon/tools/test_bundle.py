@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """`failoverd bundle` where no daemon runs: what is in the archive, and what is said to be missing.
 
-With a cluster: tests/netns/test_recording.py.
+With a cluster: tests/real/netns/screens/test_recording.py.
 """
 
 import io

@@ -5,8 +5,8 @@ import fcntl
 import re
 
 import pytest
-from test_replicated import EXAMPLE
-from typed import DONE, REFUSED, USAGE, failoverd
+from daemon.resource.test_replicated import EXAMPLE
+from daemon.typed import DONE, REFUSED, USAGE, failoverd
 
 #: A write waits while the primary waits for a node whose server does not run.
 CLIENT = """#!/bin/sh -e

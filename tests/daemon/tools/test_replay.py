@@ -9,9 +9,9 @@ import subprocess
 
 import pytest
 
-from typed import BINARY, DONE, REFUSED, USAGE, failoverd
+from daemon.typed import BINARY, DONE, REFUSED, USAGE, failoverd
 
-INCIDENT = pathlib.Path(__file__).parents[2] / "recorded" / "owner-loses-power"
+INCIDENT = pathlib.Path(__file__).parents[2] / "simulated/recorded" / "owner-loses-power"
 RECORDINGS = sorted(INCIDENT.glob("*.recording"))
 
 

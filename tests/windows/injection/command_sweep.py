@@ -11,11 +11,11 @@ from pathlib import Path
 from typing import NamedTuple
 
 TESTS = Path(__file__).resolve().parents[2]
-sys.path += [str(TESTS / part) for part in ("", "windows", "mixed", "mixed/injection")]
+sys.path += [str(TESTS), str(TESTS / "windows")]
 from lab.host import WINE_COMPLAINT  # noqa: E402
 
-from campaign import WORDS_OF_LIBUV  # noqa: E402
-from sites import ERRORS, Sites  # noqa: E402
+from real.mixed.injection.campaign import WORDS_OF_LIBUV  # noqa: E402
+from real.mixed.injection.sites import ERRORS, Sites  # noqa: E402
 
 DRIVE = Path(os.environ["WINEPREFIX"]) / "drive_c"
 PATIENCE_S, HANGS = 60, "hangs"

@@ -2,7 +2,7 @@
 /*
  * injector.dll, which the stand-ins load into guard, worker and helpers. All of them count their
  * calls in the mapped file C:\call-sites. The campaign maps that file, too, and writes there which
- * sites fail. tests/mixed/injection/sites.py has the same layout.
+ * sites fail. tests/real/mixed/injection/sites.py has the same layout.
  */
 #include <assert.h>
 #include <stdatomic.h>

@@ -28,7 +28,7 @@ test('failing_witnesses', python, suite: ['unit', 'release'], timeout: 1200,
     'sweep.c', include_directories: root, link_with: [daemon_fixtures, injector],
     dependencies: [daemon, check])])
 
-# For commands.py and tests/mixed/injection.
+# For commands.py and tests/real/mixed/injection.
 injector_dll = shared_module('injector', 'library.c', name_prefix: '', include_directories: root,
   link_with: injector, link_args: '-static')
 executable('pulse', 'pulse.c')

@@ -15,8 +15,8 @@ import types
 from pathlib import Path
 
 TESTS = Path(__file__).resolve().parents[2]
-sys.path += [str(TESTS), str(TESTS / "witness")]
-import servers  # noqa: E402
+sys.path.append(str(TESTS))
+from real.witness import servers  # noqa: E402
 
 from lab import tls  # noqa: E402
 

@@ -41,7 +41,7 @@ BOOL WINAPI DllMain(HINSTANCE self, DWORD reason, void *unused)
 	stalling_begin();
 	services_begin();
 	network_begin();
-	/* Only the machines of tests/mixed/injection have it. It wraps the stand-ins, too. */
+	/* Only the machines of tests/real/mixed/injection have it. It wraps the stand-ins, too. */
 	LoadLibraryA("C:\\lab\\injector.dll");
 	return TRUE;
 }

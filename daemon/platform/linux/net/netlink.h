@@ -125,7 +125,7 @@ bool netlink_is_local(struct network *network, const struct address *address, un
 bool netlink_next_hop(struct network *network, const struct address *from,
                       struct netlink_neighbour *hop);
 
-enum { LOOPBACK_INDEX = 1 }; /* the same in every network namespace (Linux, net/core/dev.c) */
+enum { LOOPBACK_INDEX = 1 }; /* the same in every network namespace (the kernel's core/dev.c) */
 
 /* An entry of the kernel's table of addresses. */
 struct netlink_address {

@@ -1,9 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-/*
- * The code behind the contracts of common.h.
- */
-#include "tests/contracts/common.h"
-
-#include "proto/base/setup.c"
-#include "proto/base/stamp.c"
-#include "proto/wire/heartbeat.c"
