@@ -5,7 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The address families. daemon/platform asserts that they match its system, or translates them. */

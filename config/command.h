@@ -5,8 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "config/config.h"
 
 /* Replaces the command with "failoverd internal HELPER ACTION". */

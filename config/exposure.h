@@ -7,8 +7,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "config/config.h"
 #include "config/rules.h"
 #include "proto/base/error.h"

@@ -13,7 +13,6 @@
 #include <assert.h>
 #include <ini.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 

@@ -5,8 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "config/draft.h"
 #include "config/field.h"
 #include "config/rules.h"

@@ -6,7 +6,6 @@
 #include "config/print.h"
 
 #include <inttypes.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 

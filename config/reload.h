@@ -6,8 +6,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "config/config.h"
 
 enum { CUT_OFF_WHY_BYTES = 400 };

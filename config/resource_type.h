@@ -6,8 +6,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "config/config.h"
 
 enum { TYPE_KEYS_MAX = 15, TYPE_DEFAULTS_MAX = 5 };

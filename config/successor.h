@@ -4,8 +4,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "config/config.h"
 
 /* Returns true if a role of `after` has a resource, under any name, with the same unit or status

@@ -18,7 +18,7 @@ void __wrap__mark_point(const char *file, int line);
  * That takes most of the time of a test with millions of assertions, so the marks are limited. */
 void __wrap__mark_point(const char *file, int line)
 {
-	static _Thread_local unsigned marks;
+	static thread_local unsigned marks;
 	if (marks < MARKS_MAX) {
 		marks++;
 		__real__mark_point(file, line);

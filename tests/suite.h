@@ -5,7 +5,6 @@
 #pragma once
 
 #include <check.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 enum {

@@ -4,8 +4,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 enum { LOG_THROTTLE_BYTES = 160 };
 
 /* A zeroed throttle means that nothing has been logged yet. */

@@ -5,7 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Room for "2026-12-20T14:35:02.123Z" and the terminating zero. */

@@ -26,7 +26,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "daemon/platform/network.h"

@@ -5,8 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "config/config.h"
 
 /* What an agent does to a node, according to its metadata. */

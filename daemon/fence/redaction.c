@@ -6,7 +6,6 @@
 
 #include <assert.h>
 #include <sodium.h>
-#include <stdbool.h>
 #include <string.h>
 
 static const char STARS[] = "***";

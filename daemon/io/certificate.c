@@ -6,7 +6,6 @@
 #include "daemon/io/certificate.h"
 
 #include <sodium.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

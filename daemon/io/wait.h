@@ -8,8 +8,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "proto/base/clock.h"
 
 /* The instant at which a time limit that begins now expires. */

@@ -5,8 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include <cjson/cJSON.h>
 
 #include "daemon/journal/entry.h"

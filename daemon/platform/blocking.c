@@ -27,7 +27,7 @@ struct blocking_monitor {
 
 /* The calling thread's monitor, if any. It is thread-local because the loop, other threads and
  * other programs all call the same blocking functions. */
-static _Thread_local struct blocking_monitor *monitor_of_thread;
+static thread_local struct blocking_monitor *monitor_of_thread;
 
 static void change_depth(int change, const char *what)
 {

@@ -6,8 +6,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 enum { CONTAINER_NAME_BYTES = 64 };
 
 /* Reports each running container by a name without blanks, such as "docker:4f1c2a9be0d3", which it

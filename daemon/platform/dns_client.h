@@ -5,8 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "config/config.h"
 #include "proto/base/error.h"
 

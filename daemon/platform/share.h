@@ -4,8 +4,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "proto/base/error.h"
 
 /* Makes this thread use `login` for file servers from now on. Does nothing where the mount provides

@@ -7,8 +7,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "daemon/platform/child.h"
 #include "daemon/platform/permits.h"
 #include "proto/base/error.h"

@@ -6,8 +6,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "daemon/platform/child.h"
 #include "daemon/platform/permits.h"
 

@@ -10,8 +10,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "daemon/child/account.h"
 #include "daemon/child/mask.h"
 #include "daemon/platform/child.h"

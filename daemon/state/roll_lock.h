@@ -5,8 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "proto/base/error.h"
 
 /* Takes the roll lock for the life of this process. Returns CODE_EXISTS if another process holds

@@ -5,8 +5,6 @@
  */
 #include "daemon/status/sections.h"
 
-#include <stdbool.h>
-
 struct status_health health_open(cJSON *document)
 {
 	struct status_health health = {.causes = cJSON_CreateArray(),

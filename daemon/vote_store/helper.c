@@ -7,7 +7,6 @@
 #include "daemon/vote_store/helper.h"
 
 #include <assert.h>
-#include <stdbool.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -12,7 +12,6 @@
 #include "daemon/witness/cluster.h"
 
 #include <sodium.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -14,8 +14,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "config/load.h"
 #include "daemon/io/log.h"
 #include "proto/base/error.h"

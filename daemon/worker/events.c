@@ -19,7 +19,7 @@
 /* Exits because an invariant is broken. No effect of the step is applied, and the next worker
  * continues from the state that was kept before the step. If that worker fails too, the guard
  * releases everything. */
-_Noreturn static void end_broken(struct daemon *daemon, enum event_kind kind, const char *rule)
+[[noreturn]] static void end_broken(struct daemon *daemon, enum event_kind kind, const char *rule)
 {
 	log_write(daemon->log, LEVEL_ERROR,
 	          "internal error: event %d broke the invariant \"%s\": exiting before any effect "

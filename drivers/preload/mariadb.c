@@ -43,7 +43,7 @@ static bool is_killed_in_wait(void *session)
 int pthread_mutex_unlock(pthread_mutex_t *mutex)
 {
 	static void *_Atomic cache;
-	static _Thread_local bool is_waiting;
+	static thread_local bool is_waiting;
 	__extension__ int (*unlock)(pthread_mutex_t *) = hidden(&cache, "pthread_mutex_unlock");
 	if (!is_mutex_of_waiters(mutex) || is_waiting || !is_killed_in_wait(current_session()))
 		return unlock(mutex);

@@ -194,7 +194,7 @@ static int update_user_variable(void *self, void *session)
 int pthread_mutex_lock(pthread_mutex_t *mutex)
 {
 	static void *_Atomic cache;
-	static _Thread_local bool is_waiting;
+	static thread_local bool is_waiting;
 	__extension__ int (*lock)(pthread_mutex_t *) = hidden(&cache, "pthread_mutex_lock");
 	if (is_mutex_of_waiters(mutex) && !is_waiting && runs(current_session(), "reset")) {
 		is_waiting = true;
@@ -212,7 +212,7 @@ int pthread_create(pthread_t *thread, const pthread_attr_t *attributes, void *(*
                    void *argument)
 {
 	static void *_Atomic cache;
-	__extension__ __typeof__(pthread_create) *create = hidden(&cache, "pthread_create");
+	__extension__ typeof(pthread_create) *create = hidden(&cache, "pthread_create");
 	void *session = is_source_changed && !is_primary ? current_session() : NULL;
 	if (session == NULL || !(runs(session, "start_slave") || runs(session, "start_all_slaves")))
 		return create(thread, attributes, run, argument);
@@ -288,7 +288,7 @@ static bool is_definition_of_user(int file)
 ssize_t write(int file, const void *bytes, size_t count)
 {
 	static void *_Atomic cache;
-	__extension__ __typeof__(write) *next = hidden(&cache, "write");
+	__extension__ typeof(write) *next = hidden(&cache, "write");
 	if (defines_unsafe_table(bytes, count) && is_definition_of_user(file) && refuses_table())
 		return -1;
 	return next(file, bytes, count);
@@ -299,7 +299,7 @@ int open_file(const char *path, int flags, ...) __asm__("open64");
 int open_file(const char *path, int flags, ...)
 {
 	static void *_Atomic cache;
-	__extension__ __typeof__(open_file) *next = hidden(&cache, "open64");
+	__extension__ typeof(open_file) *next = hidden(&cache, "open64");
 	const bool creates = (flags & O_CREAT) != 0;
 	if (creates && is_of_user(path, ".ARZ") && refuses_table())
 		return -1;

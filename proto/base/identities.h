@@ -6,7 +6,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A role has up to two identities for each of its resources (CONFIG_ROLE_RESOURCES_MAX). */

@@ -6,8 +6,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "proto/base/clock.h"
 
 /* Takes a token from a bucket that holds `most` tokens and gains one in every interval `each`.

@@ -4,7 +4,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A stamp orders all pages that a member ever sent: by incarnation first, then by seq. Each page

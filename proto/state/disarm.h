@@ -4,8 +4,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "proto/state/step.h"
 
 bool disarm_is_on(const struct member *m, struct instant now);

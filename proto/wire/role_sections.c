@@ -372,8 +372,8 @@ static uint8_t bits_of(const struct role_report *report)
 
 static void pack_candidate(struct codec *codec, struct role_report *report)
 {
-	_Static_assert(UNFIT_REASONS <= 16,
-	               "the reason why a node cannot own a role must fit into four bits");
+	static_assert(UNFIT_REASONS <= 16,
+	              "the reason why a node cannot own a role must fit into four bits");
 	uint8_t state = (uint8_t)((unsigned)report->claim | (unsigned)report->phase << 2 |
 	                          (unsigned)report->unfit << 4);
 	pack_u8(codec, &state);

@@ -5,8 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "proto/wire/heartbeat.h"
 #include "tests/proto/random.h"
 

@@ -22,7 +22,7 @@ SPDX = "SPDX-License-Identifier: Apache-2.0"
 # What may be included where. A key is a path or a directory; the longest that fits decides. Names
 # in <> are system headers, names ending in / are directories of this tree.
 PROTO_SYSTEM = [
-    "<stdbool.h>",
+    "<stdckdint.h>",
     "<stdint.h>",
     "<stddef.h>",
     "<string.h>",

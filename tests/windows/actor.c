@@ -3,7 +3,6 @@
  * A program for tests to start, which does as its first word says. Windows gives it its words as
  * one line, and takes that apart.
  */
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>

@@ -4,7 +4,6 @@
  * C:\iis\apppool.NAME, with its state and whether it starts by itself: "Stopped true". Every
  * stop fails while C:\iis\stuck exists.
  */
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <windows.h>

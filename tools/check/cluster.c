@@ -5,7 +5,6 @@
  */
 #include "tools/check/cluster.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 

@@ -4,7 +4,6 @@
  */
 #include "tools/client/document.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 

@@ -4,7 +4,6 @@
  */
 #include "tools/client/moment.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <time.h>

@@ -4,8 +4,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "daemon/main/options.h"
 
 /* Returns whether the generator serves a daemon with this run directory. It knows only the default

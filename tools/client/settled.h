@@ -5,7 +5,6 @@
 #pragma once
 
 #include <cjson/cJSON.h>
-#include <stdbool.h>
 
 /* Whether every wanted role is up, and each reachable member votes as the configuration says. The
  * cluster may be degraded for a reason that waiting does not remove, such as a member that is off.

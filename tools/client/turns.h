@@ -6,7 +6,6 @@
 #pragma once
 
 #include <cjson/cJSON.h>
-#include <stdbool.h>
 
 #include "proto/base/limits.h"
 

@@ -5,7 +5,6 @@
  */
 #include "tools/config/diff.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 

@@ -5,7 +5,6 @@
 #pragma once
 
 #include <cjson/cJSON.h>
-#include <stdbool.h>
 
 #include "proto/base/clock.h"
 

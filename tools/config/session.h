@@ -14,7 +14,6 @@
 #pragma once
 
 #include <cjson/cJSON.h>
-#include <stdbool.h>
 
 #include "config/config.h"
 #include "daemon/main/options.h"

@@ -4,8 +4,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "daemon/base/buffer.h"
 #include "daemon/main/options.h"
 #include "daemon/state/versions.h"

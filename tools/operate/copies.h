@@ -6,7 +6,6 @@
 #pragma once
 
 #include <cjson/cJSON.h>
-#include <stdbool.h>
 
 #include "tools/client/client.h"
 #include "tools/client/paint.h"

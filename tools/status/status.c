@@ -3,7 +3,6 @@
  * `failoverd status`: prints the status document of this host's daemon, whole or for one role or
  * member, once or on every change.
  */
-#include <stdbool.h>
 #include <cjson/cJSON.h>
 #include <stdio.h>
 #include <string.h>

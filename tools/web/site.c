@@ -5,7 +5,6 @@
  */
 #include "tools/web/site.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>

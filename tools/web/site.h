@@ -7,7 +7,6 @@
 
 #include <cjson/cJSON.h>
 #include <microhttpd.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "daemon/base/buffer.h"

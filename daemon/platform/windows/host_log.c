@@ -13,7 +13,6 @@
 #include <fcntl.h>
 #include <io.h>
 #include <string.h>
-#include <stdbool.h>
 #include <stdlib.h>
 
 #include "daemon/platform/files.h"

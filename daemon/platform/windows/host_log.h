@@ -7,8 +7,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 /* The Event Log. Events are reported only while the program is installed, because the Event Log
  * reads their texts from the program file. */
 

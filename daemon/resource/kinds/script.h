@@ -6,8 +6,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "daemon/base/timer.h"
 #include "daemon/resource/kinds/script_command.h"
 #include "daemon/resource/orphan.h"

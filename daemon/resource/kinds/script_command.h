@@ -5,8 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "daemon/base/timer.h"
 #include "daemon/resource/task.h"
 

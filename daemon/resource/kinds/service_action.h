@@ -7,8 +7,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "config/config.h"
 #include "daemon/platform/child.h"
 #include "daemon/platform/service_manager.h"

@@ -5,8 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "daemon/platform/service_manager.h"
 
 /* Returns the stop timeout of a service that only its stop command can end, or 0 if killing is

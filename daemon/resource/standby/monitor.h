@@ -6,8 +6,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "daemon/resource/kinds/script_command.h"
 #include "daemon/resource/resource.h"
 

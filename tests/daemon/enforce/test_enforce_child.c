@@ -36,7 +36,7 @@ static pid_t beget(bool leaves)
 		(void)pause();
 }
 
-_Noreturn static void lead(int out, const char *group)
+[[noreturn]] static void lead(int out, const char *group)
 {
 	pid_t others[2];
 	(void)setsid();

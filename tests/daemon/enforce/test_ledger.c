@@ -141,7 +141,7 @@ START_TEST(what_came_into_the_place_meanwhile_is_not_released)
 END_TEST
 
 /* The steps of ledger_add, without the search for a place between two of them. */
-_Noreturn static void rewrite_without_end(struct ledger_entry *place)
+[[noreturn]] static void rewrite_without_end(struct ledger_entry *place)
 {
 	for (uint64_t i = 1;; i++) {
 		struct ledger_entry entry = child("db", i, (int64_t)i);

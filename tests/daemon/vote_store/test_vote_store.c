@@ -37,7 +37,7 @@ START_TEST(a_value_replaces_the_one_that_it_follows)
 END_TEST
 
 /* Tells the parent which numbers it got. */
-_Noreturn static void write_numbers(struct store_bench *bench, unsigned writer, int out)
+[[noreturn]] static void write_numbers(struct store_bench *bench, unsigned writer, int out)
 {
 	uint8_t won[NUMBERS + 1] = {0};
 	char text[16];

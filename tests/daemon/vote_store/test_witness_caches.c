@@ -20,9 +20,9 @@ static bool is_hidden(const char *name)
 	       strcmp(name, "votes.0000000000000001") != 0;
 }
 
-__typeof__(uv_fs_stat) __real_uv_fs_stat, __wrap_uv_fs_stat;
-__typeof__(uv_fs_open) __real_uv_fs_open, __wrap_uv_fs_open;
-__typeof__(uv_fs_scandir_next) __real_uv_fs_scandir_next, __wrap_uv_fs_scandir_next;
+typeof(uv_fs_stat) __real_uv_fs_stat, __wrap_uv_fs_stat;
+typeof(uv_fs_open) __real_uv_fs_open, __wrap_uv_fs_open;
+typeof(uv_fs_scandir_next) __real_uv_fs_scandir_next, __wrap_uv_fs_scandir_next;
 
 int __wrap_uv_fs_stat(uv_loop_t *loop, uv_fs_t *request, const char *name, uv_fs_cb done)
 {

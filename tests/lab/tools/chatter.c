@@ -8,7 +8,6 @@
  */
 #include <arpa/inet.h>
 #include <poll.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
@@ -52,7 +51,7 @@ static bool hear(const struct chatter *chatter, int64_t until_ns)
 	       recv(chatter->socket, datagram, sizeof datagram, 0) > 0;
 }
 
-_Noreturn static void run(const struct chatter *chatter)
+[[noreturn]] static void run(const struct chatter *chatter)
 {
 	for (;;) {
 		const int64_t due = now_ns() + chatter->heartbeat_ns;

@@ -13,7 +13,6 @@
 #include <arpa/inet.h>
 #include <netinet/in.h>
 #include <sodium.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -95,7 +94,7 @@ static int64_t now_ns(void)
 	return (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
 }
 
-_Noreturn static void die(const char *why)
+[[noreturn]] static void die(const char *why)
 {
 	(void)fprintf(stderr, "crowd: %s\n", why);
 	exit(1);

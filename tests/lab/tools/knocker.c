@@ -130,7 +130,7 @@ static void ask(struct knocker *knocker)
 static void listen_once(struct knocker *knocker)
 {
 	uint8_t frame[FRAME_ROOM];
-	_Alignas(struct cmsghdr) uint8_t control[CONTROL_ROOM];
+	alignas(struct cmsghdr) uint8_t control[CONTROL_ROOM];
 	for (;;) {
 		struct iovec part = {frame, sizeof frame};
 		struct msghdr message = {.msg_iov = &part,

@@ -10,7 +10,6 @@
 #include <netinet/udp.h>
 #include <sched.h>
 #include <sodium.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>

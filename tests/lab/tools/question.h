@@ -11,7 +11,6 @@
 
 #include <net/ethernet.h>
 #include <netinet/in.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

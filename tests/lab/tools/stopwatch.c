@@ -10,7 +10,6 @@
 #include <inttypes.h>
 #include <poll.h>
 #include <spawn.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/wait.h>

@@ -7,7 +7,6 @@
 #pragma once
 
 #include <net/ethernet.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 enum {

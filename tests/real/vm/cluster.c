@@ -8,7 +8,6 @@
 #include <net/if.h>
 #include <poll.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -62,7 +61,7 @@ static void until(bool (*true_now)(const void *what), const void *what)
 
 /* --- the resource */
 
-_Noreturn static void be_the_app(void)
+[[noreturn]] static void be_the_app(void)
 {
 	char pid[32];
 	int console = open("/dev/console", O_WRONLY | O_CLOEXEC);

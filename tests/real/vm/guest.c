@@ -120,7 +120,7 @@ static void release(struct owner *owner)
 	obey(owner);
 }
 
-_Noreturn static void hang(void)
+[[noreturn]] static void hang(void)
 {
 	box_say("hangs");
 	for (;;)

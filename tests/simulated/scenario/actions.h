@@ -5,8 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "tests/simulated/scenario/stage.h"
 #include "tests/simulated/scenario/words.h"
 

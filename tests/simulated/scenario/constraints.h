@@ -4,8 +4,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "tests/simulated/scenario/words.h"
 #include "tests/simulated/world/plan.h"
 

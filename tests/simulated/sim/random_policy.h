@@ -5,7 +5,5 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 /* For all members in this process, until the next call. */
 void random_policy_set(bool is_on);

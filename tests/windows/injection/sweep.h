@@ -12,8 +12,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 /* Chooses the next failure. False: each call has had its turn. */
 bool sweep_next(void);
 /* For the end of the teardown: fails the test if an expectation was not met. */

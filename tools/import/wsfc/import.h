@@ -6,8 +6,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "config/config.h"
 #include "config/text.h"
 #include "proto/base/error.h"

@@ -5,8 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 enum { PING_ICMP, PING_ICMPV6, PING_ARP, PING_SOCKETS };
 /* The ping probe inherits its sockets in the order PING_ICMP, PING_ICMPV6, PING_ARP, starting at
  * this descriptor. */

@@ -4,8 +4,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 /* Changes to the primary group of the programs that belong to `owner`. failoverd's own helpers get
  * another group than the programs of the configuration. Returns false with errno on failure. Safe
  * between fork and exec; needs the daemon's capabilities, so call it before setuid. */

@@ -5,8 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "daemon/platform/child.h"
 
 enum { CHILD_PATH_BYTES = 1024 };

@@ -5,7 +5,6 @@
 #pragma once
 
 #include <linux/capability.h>
-#include <stdbool.h>
 #include <sys/types.h>
 
 /* The process state that the kernel resets when the file system user changes. */

@@ -158,7 +158,7 @@ struct guard_channel {
 
 /* A control message buffer for the one descriptor that can accompany a message. */
 struct one_descriptor {
-	_Alignas(struct cmsghdr) char bytes[CMSG_SPACE(sizeof(int))];
+	alignas(struct cmsghdr) char bytes[CMSG_SPACE(sizeof(int))];
 };
 
 /* If the file was replaced while this process runs, the kernel appends " (deleted)" to its name. */

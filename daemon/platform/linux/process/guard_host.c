@@ -10,7 +10,6 @@
 #include <poll.h>
 #include <sched.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -389,7 +388,8 @@ bool guard_host_has_deputy(const struct guard_host *host)
 
 /* The deputy has a session of its own, so that a signal to the guard's process group, such as that
  * of Ctrl+Z, does not reach it. */
-_Noreturn static void become_deputy(const struct guard_host *host, pid_t guard, char *const argv[])
+[[noreturn]] static void become_deputy(const struct guard_host *host, pid_t guard,
+                                       char *const argv[])
 {
 	char title[] = "failoverd: deputy"; /* so that ps(1) does not show two guards */
 	char *words[DEPUTY_WORDS_MAX + 1] = {title};

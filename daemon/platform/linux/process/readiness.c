@@ -13,7 +13,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <sodium.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -70,7 +69,7 @@ static bool peek(int fd, struct arrival *arrival)
 {
 	struct ucred sender = {.pid = 0};
 	/* The credentials come first, and leave no room for a descriptor. */
-	_Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof sender)];
+	alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof sender)];
 	struct iovec bytes = {arrival->text, READINESS_BYTES};
 	struct msghdr message = {.msg_iov = &bytes,
 	                         .msg_iovlen = 1,

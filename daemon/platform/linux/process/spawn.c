@@ -13,7 +13,6 @@
 #include <sched.h>
 #include <signal.h>
 #include <spawn.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -79,7 +78,7 @@ int launch_open_input(const char *bytes, size_t length)
 	return -1;
 }
 
-_Noreturn static void give_up(const struct launch *launch, enum stage stage)
+[[noreturn]] static void give_up(const struct launch *launch, enum stage stage)
 {
 	struct launch_failure failure = {.stage = (int)stage, .reason = errno};
 	send(launch->channel, &failure, sizeof failure, MSG_NOSIGNAL);
@@ -273,7 +272,7 @@ static unsigned open_ping_sockets(const struct launch *launch)
 	return PING_FIRST_FD + PING_SOCKETS;
 }
 
-_Noreturn void launch_run(const struct launch *launch)
+[[noreturn]] void launch_run(const struct launch *launch)
 {
 	struct launch moved = *launch;
 	struct child_environment environment;

@@ -50,7 +50,7 @@ void launch_prepare(struct launch *launch, const struct child_options *options);
 int launch_open_input(const char *bytes, size_t length);
 /* Executes the program in the forked child. First waits for a byte on the channel, and exits if
  * none comes. */
-_Noreturn void launch_run(const struct launch *launch);
+[[noreturn]] void launch_run(const struct launch *launch);
 void launch_failure_text(const struct launch_failure *failure, const char *program, char *out,
                          size_t size);
 

@@ -85,7 +85,7 @@ static bool split(const char *text, const char *words[CHILD_VARIABLES_MAX + 1])
 	return *text == '\0';
 }
 
-_Noreturn static void run(struct starter *starter)
+[[noreturn]] static void run(struct starter *starter)
 {
 	struct starter_request *request = &starter->request;
 	const char *environment[CHILD_VARIABLES_MAX + 1];
@@ -227,7 +227,7 @@ static int carry_out(struct starter *starter)
 static bool receive(struct starter *starter)
 {
 	struct starter_request *request = &starter->request;
-	_Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof starter->fds)];
+	alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof starter->fds)];
 	struct iovec bytes = {request, sizeof *request};
 	/* The control buffer excludes the padding, in which the kernel would put another
 	 * descriptor. */
@@ -292,8 +292,8 @@ static void set_title(void)
 	memcpy(program_invocation_name, title, sizeof title);
 }
 
-_Noreturn static void become_starter(const struct starter_settings *settings, int socket,
-                                     int lifeline)
+[[noreturn]] static void become_starter(const struct starter_settings *settings, int socket,
+                                        int lifeline)
 {
 	struct starter starter = {.settings = settings, .checks_signals = permits_are_protected()};
 	sigset_t all;

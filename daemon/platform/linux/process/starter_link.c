@@ -67,7 +67,7 @@ pid_t starter_pid(void)
 /* Sends a request to the starter. Returns the reply, or -1 with errno. */
 static int ask(struct starter_request *request, size_t length, const int *fds, size_t fd_count)
 {
-	_Alignas(struct cmsghdr) char control[CMSG_SPACE(STARTER_FDS * sizeof(int))] = {0};
+	alignas(struct cmsghdr) char control[CMSG_SPACE(STARTER_FDS * sizeof(int))] = {0};
 	struct iovec bytes = {request, length};
 	struct msghdr message = {.msg_iov = &bytes, .msg_iovlen = 1};
 	struct pollfd link = {.fd = number_of(SOCKET_NAME), .events = POLLIN};
@@ -167,7 +167,7 @@ bool starter_try_kill(const char *unit, struct service_mark mark)
 bool starter_has_mark(int64_t pid, const char *mark)
 {
 	struct child_id id = {.pid = pid};
-	_Static_assert(sizeof id.group >= CHILD_MARK_BYTES, "a mark fits");
+	static_assert(sizeof id.group >= CHILD_MARK_BYTES, "a mark fits");
 	(void)snprintf(id.group, sizeof id.group, "%s", mark);
 	return ask_about(STARTER_MARK, &id, 0) == 1;
 }

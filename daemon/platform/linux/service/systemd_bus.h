@@ -6,7 +6,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
 #include <systemd/sd-bus.h>
 
 #include "daemon/platform/service_manager.h"

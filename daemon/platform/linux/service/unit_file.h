@@ -5,8 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "daemon/platform/service_manager.h"
 
 /* Has a link for each trigger, whose target is the name of the unit that runs the trigger's jobs.

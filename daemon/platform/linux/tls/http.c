@@ -5,7 +5,6 @@
  */
 #include "daemon/platform/http.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 
 #include "daemon/platform/linux/tls/http_tag.h"

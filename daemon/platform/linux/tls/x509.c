@@ -15,26 +15,26 @@
 enum { SIGNATURE_BYTES = 4096, ALT_NAME_BYTES = 4096 };
 
 struct libcrypto {
-	__typeof__(d2i_X509) *decode;
-	__typeof__(X509_free) *free;
-	__typeof__(X509_get_subject_name) *subject, *issuer;
-	__typeof__(X509_NAME_get0_der) *name_der;
-	__typeof__(X509_get0_pubkey_bitstr) *key_bits;
-	__typeof__(X509_get0_notAfter) *not_after;
-	__typeof__(ASN1_TIME_to_tm) *to_tm;
-	__typeof__(X509_get_ext_d2i) *extension;
-	__typeof__(OPENSSL_sk_num) *count;
-	__typeof__(OPENSSL_sk_value) *item;
-	__typeof__(i2d_GENERAL_NAME) *encode_name;
-	__typeof__(GENERAL_NAMES_free) *free_names;
-	__typeof__(X509_get0_pubkey) *public_key;
-	__typeof__(d2i_AutoPrivateKey) *decode_key;
-	__typeof__(EVP_PKEY_free) *free_key;
-	__typeof__(EVP_MD_CTX_new) *new_context;
-	__typeof__(EVP_MD_CTX_free) *free_context;
-	__typeof__(EVP_DigestSignInit) *begin_sign, *begin_verify;
-	__typeof__(EVP_DigestSign) *sign;
-	__typeof__(EVP_DigestVerify) *verify;
+	typeof(d2i_X509) *decode;
+	typeof(X509_free) *free;
+	typeof(X509_get_subject_name) *subject, *issuer;
+	typeof(X509_NAME_get0_der) *name_der;
+	typeof(X509_get0_pubkey_bitstr) *key_bits;
+	typeof(X509_get0_notAfter) *not_after;
+	typeof(ASN1_TIME_to_tm) *to_tm;
+	typeof(X509_get_ext_d2i) *extension;
+	typeof(OPENSSL_sk_num) *count;
+	typeof(OPENSSL_sk_value) *item;
+	typeof(i2d_GENERAL_NAME) *encode_name;
+	typeof(GENERAL_NAMES_free) *free_names;
+	typeof(X509_get0_pubkey) *public_key;
+	typeof(d2i_AutoPrivateKey) *decode_key;
+	typeof(EVP_PKEY_free) *free_key;
+	typeof(EVP_MD_CTX_new) *new_context;
+	typeof(EVP_MD_CTX_free) *free_context;
+	typeof(EVP_DigestSignInit) *begin_sign, *begin_verify;
+	typeof(EVP_DigestSign) *sign;
+	typeof(EVP_DigestVerify) *verify;
 };
 
 static enum code load(struct libcrypto *lib, struct error *error)

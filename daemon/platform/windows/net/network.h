@@ -8,7 +8,6 @@
 #include <ws2tcpip.h>
 #include <iphlpapi.h>
 #include <netioapi.h>
-#include <stdbool.h>
 #undef interface /* a COM macro; the configuration has fields of that name */
 
 #include "daemon/platform/network.h"

@@ -8,8 +8,6 @@
 #include <winsock2.h>
 #include <ws2ipdef.h>
 
-#include <stdbool.h>
-
 #include "config/config.h"
 
 ADDRESS_FAMILY sockaddr_family(uint8_t family);

@@ -6,7 +6,6 @@
 #pragma once
 
 #include <wchar.h>
-#include <stdbool.h>
 #include <windows.h>
 
 enum guard_handle {

@@ -5,7 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
 #include <winsock2.h>
 #include <windows.h>
 

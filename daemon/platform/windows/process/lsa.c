@@ -75,11 +75,11 @@ static bool make_groups(LUID unique, struct groups *groups)
 }
 
 struct session {
-	__typeof__(LsaRegisterLogonProcess) *open;
-	__typeof__(LsaLookupAuthenticationPackage) *find_package;
-	__typeof__(LsaLogonUser) *log_on;
-	__typeof__(LsaFreeReturnBuffer) *release;
-	__typeof__(LsaDeregisterLogonProcess) *close;
+	typeof(LsaRegisterLogonProcess) *open;
+	typeof(LsaLookupAuthenticationPackage) *find_package;
+	typeof(LsaLogonUser) *log_on;
+	typeof(LsaFreeReturnBuffer) *release;
+	typeof(LsaDeregisterLogonProcess) *close;
 	LSA_STRING origin;
 	HANDLE lsa;
 	ULONG package;

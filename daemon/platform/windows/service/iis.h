@@ -5,7 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
 #include <windows.h>
 
 #include "daemon/platform/service_manager.h"

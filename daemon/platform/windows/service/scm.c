@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <assert.h>
-#include <stdbool.h>
 
 #include "config/config.h"
 #include "daemon/platform/platform.h"

@@ -133,7 +133,7 @@ struct question {
 /* The kill orders whose answers were late. Kills are repeated, and the next attempt continues to
  * wait for the earlier answer. If each attempt asked again, a busy host would never be seen to have
  * stopped the service, and a hung manager would cost a thread each time. */
-static _Thread_local struct question *late_orders;
+static thread_local struct question *late_orders;
 
 static void let_go(struct question *question)
 {

@@ -5,7 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
 #include <windows.h>
 
 /* Puts the process and its existing descendants into the service's job; later children join

@@ -8,7 +8,6 @@
 #include <winsock2.h>
 #include <windows.h>
 
-#include <stdbool.h>
 #include <wincrypt.h>
 
 #include "daemon/platform/x509.h"
@@ -17,24 +16,24 @@ enum { DER_OCTET_STRING = 0x04, DER_SEQUENCE = 0x30, CRYPT32_DECODED_MAX = 8 };
 
 /* The functions of crypt32.dll, and the data decoded with them. Not thread-safe. */
 struct crypt32 {
-	__typeof__(CertCreateCertificateContext) *create;
-	__typeof__(CertDuplicateCertificateContext) *share;
-	__typeof__(CertFreeCertificateContext) *free;
-	__typeof__(CertFindExtension) *extension;
-	__typeof__(CryptDecodeObjectEx) *decode;
-	__typeof__(CertRDNValueToStrW) *attribute_text;
-	__typeof__(CertOpenStore) *open_store;
-	__typeof__(CertDuplicateStore) *share_store;
-	__typeof__(CertCloseStore) *close_store;
-	__typeof__(CertAddEncodedCertificateToStore) *add;
-	__typeof__(CertEnumCertificatesInStore) *next;
-	__typeof__(CertGetCertificateContextProperty) *property;
-	__typeof__(CertSetCertificateContextProperty) *set_property;
-	__typeof__(CertCreateCertificateChainEngine) *create_engine;
-	__typeof__(CertFreeCertificateChainEngine) *free_engine;
-	__typeof__(CertGetCertificateChain) *chain;
-	__typeof__(CertFreeCertificateChain) *free_chain;
-	__typeof__(CertVerifyCertificateChainPolicy) *verify_policy;
+	typeof(CertCreateCertificateContext) *create;
+	typeof(CertDuplicateCertificateContext) *share;
+	typeof(CertFreeCertificateContext) *free;
+	typeof(CertFindExtension) *extension;
+	typeof(CryptDecodeObjectEx) *decode;
+	typeof(CertRDNValueToStrW) *attribute_text;
+	typeof(CertOpenStore) *open_store;
+	typeof(CertDuplicateStore) *share_store;
+	typeof(CertCloseStore) *close_store;
+	typeof(CertAddEncodedCertificateToStore) *add;
+	typeof(CertEnumCertificatesInStore) *next;
+	typeof(CertGetCertificateContextProperty) *property;
+	typeof(CertSetCertificateContextProperty) *set_property;
+	typeof(CertCreateCertificateChainEngine) *create_engine;
+	typeof(CertFreeCertificateChainEngine) *free_engine;
+	typeof(CertGetCertificateChain) *chain;
+	typeof(CertFreeCertificateChain) *free_chain;
+	typeof(CertVerifyCertificateChainPolicy) *verify_policy;
 
 	void *decoded[CRYPT32_DECODED_MAX]; /* owned */
 	unsigned decoded_count;

@@ -33,21 +33,21 @@ enum {
 };
 
 struct winhttp {
-	__typeof__(WinHttpOpen) *open;
-	__typeof__(WinHttpConnect) *connect;
-	__typeof__(WinHttpOpenRequest) *open_request;
-	__typeof__(WinHttpSetOption) *set;
-	__typeof__(WinHttpQueryOption) *get;
-	__typeof__(WinHttpSetTimeouts) *set_timeouts;
-	__typeof__(WinHttpSetStatusCallback) *set_callback;
-	__typeof__(WinHttpAddRequestHeaders) *add_header;
-	__typeof__(WinHttpSendRequest) *send;
-	__typeof__(WinHttpWriteData) *write;
-	__typeof__(WinHttpReceiveResponse) *receive;
-	__typeof__(WinHttpQueryHeaders) *header;
-	__typeof__(WinHttpQueryDataAvailable) *await_data;
-	__typeof__(WinHttpReadData) *read;
-	__typeof__(WinHttpCloseHandle) *close;
+	typeof(WinHttpOpen) *open;
+	typeof(WinHttpConnect) *connect;
+	typeof(WinHttpOpenRequest) *open_request;
+	typeof(WinHttpSetOption) *set;
+	typeof(WinHttpQueryOption) *get;
+	typeof(WinHttpSetTimeouts) *set_timeouts;
+	typeof(WinHttpSetStatusCallback) *set_callback;
+	typeof(WinHttpAddRequestHeaders) *add_header;
+	typeof(WinHttpSendRequest) *send;
+	typeof(WinHttpWriteData) *write;
+	typeof(WinHttpReceiveResponse) *receive;
+	typeof(WinHttpQueryHeaders) *header;
+	typeof(WinHttpQueryDataAvailable) *await_data;
+	typeof(WinHttpReadData) *read;
+	typeof(WinHttpCloseHandle) *close;
 };
 
 struct http {

@@ -54,10 +54,10 @@ enum code kerberos_account_of(const char *name, char account[KERBEROS_NAME_BYTES
                               struct error *error)
 {
 	static const char *const file = "ntdsapi.dll";
-	__typeof__(DsBindW) *bind_to;
-	__typeof__(DsCrackNamesW) *crack;
-	__typeof__(DsFreeNameResultW) *release;
-	__typeof__(DsUnBindW) *unbind;
+	typeof(DsBindW) *bind_to;
+	typeof(DsCrackNamesW) *crack;
+	typeof(DsFreeNameResultW) *release;
+	typeof(DsUnBindW) *unbind;
 	const struct library_function functions[] = {{"DsBindW", &bind_to},
 	                                             {"DsCrackNamesW", &crack},
 	                                             {"DsFreeNameResultW", &release},

@@ -101,12 +101,12 @@ static bool fill_blob(struct crypt32 *lib, const CERT_CONTEXT *certificate,
 }
 
 struct bcrypt {
-	__typeof__(BCryptOpenAlgorithmProvider) *open;
-	__typeof__(BCryptCloseAlgorithmProvider) *close;
-	__typeof__(BCryptImportKeyPair) *import;
-	__typeof__(BCryptDestroyKey) *destroy;
-	__typeof__(BCryptSignHash) *sign;
-	__typeof__(BCryptVerifySignature) *verify;
+	typeof(BCryptOpenAlgorithmProvider) *open;
+	typeof(BCryptCloseAlgorithmProvider) *close;
+	typeof(BCryptImportKeyPair) *import;
+	typeof(BCryptDestroyKey) *destroy;
+	typeof(BCryptSignHash) *sign;
+	typeof(BCryptVerifySignature) *verify;
 };
 
 static bool load_bcrypt(struct bcrypt *api)
@@ -250,11 +250,11 @@ static DWORD store_rsa(const struct crypt32 *lib, struct der key, CRYPT_KEY_PROV
 /* CRYPT_MACHINE_KEYSET and NCRYPT_MACHINE_KEY_FLAG are the same bit. */
 static DWORD store_ec(const struct curve *curve, struct ec_blob *blob, CRYPT_KEY_PROV_INFO *place)
 {
-	__typeof__(NCryptOpenStorageProvider) *open;
-	__typeof__(NCryptCreatePersistedKey) *create;
-	__typeof__(NCryptSetProperty) *set;
-	__typeof__(NCryptFinalizeKey) *finish;
-	__typeof__(NCryptFreeObject) *release;
+	typeof(NCryptOpenStorageProvider) *open;
+	typeof(NCryptCreatePersistedKey) *create;
+	typeof(NCryptSetProperty) *set;
+	typeof(NCryptFinalizeKey) *finish;
+	typeof(NCryptFreeObject) *release;
 	const struct library_function functions[] = {
 	    {"NCryptOpenStorageProvider", &open}, {"NCryptCreatePersistedKey", &create},
 	    {"NCryptSetProperty", &set},          {"NCryptFinalizeKey", &finish},
