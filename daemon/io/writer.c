@@ -79,11 +79,11 @@ static void write_in_thread(uv_work_t *work)
 	char directory[FILE_PATH_BYTES];
 	file_directory_of(writer->path, directory);
 	if (content->has_failed)
-		error_set(error, CODE_SYSTEM, "%s: out of memory", writer->path);
+		(void)error_set(error, CODE_SYSTEM, "%s: out of memory", writer->path);
 	else if (content->length > SMALL_BYTES &&
 	         file_room(directory) < content->length + FILE_RESERVE_BYTES)
-		error_set(error, CODE_TOO_LARGE, "%s: not written, because the disk is nearly full",
-		          writer->path);
+		(void)error_set(error, CODE_TOO_LARGE,
+		                "%s: not written, because the disk is nearly full", writer->path);
 	else
 		error->code = file_replace(writer->path, (const uint8_t *)content->text,
 		                           content->length, error);

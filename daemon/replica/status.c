@@ -196,13 +196,13 @@ static void read_replica(struct status_reader *reader, const char *name, const c
 	if (node == reader->setup->self)
 		return;
 	if (set_has(status->connected, node))
-		error_set(&reader->error, CODE_INVALID, "printed status key '%s%s' twice", REPLICA,
-		          name);
+		(void)error_set(&reader->error, CODE_INVALID, "printed status key '%s%s' twice",
+		                REPLICA, name);
 	else if (!is_whole || !read_number(value, &status->confirmed[node]))
-		error_set(&reader->error, CODE_INVALID,
-		          "printed an invalid value for status key '%s%s': expected a 64-bit "
-		          "decimal number",
-		          REPLICA, name);
+		(void)error_set(&reader->error, CODE_INVALID,
+		                "printed an invalid value for status key '%s%s': expected a 64-bit "
+		                "decimal number",
+		                REPLICA, name);
 	status->connected |= member_bit(node);
 }
 
@@ -219,12 +219,12 @@ static void read_line(struct status_reader *reader, bool is_whole)
 		if (strcmp(name, keys[i].name) != 0)
 			continue;
 		if ((reader->seen >> i & 1) != 0)
-			error_set(&reader->error, CODE_INVALID, "printed status key '%s' twice",
-			          name);
+			(void)error_set(&reader->error, CODE_INVALID,
+			                "printed status key '%s' twice", name);
 		else if (!keys[i].read(reader, value) || (!is_whole && keys[i].read != read_detail))
-			error_set(&reader->error, CODE_INVALID,
-			          "printed an invalid value for status key '%s': expected %s", name,
-			          keys[i].expected);
+			(void)error_set(&reader->error, CODE_INVALID,
+			                "printed an invalid value for status key '%s': expected %s",
+			                name, keys[i].expected);
 		reader->seen |= 1U << i;
 	}
 }

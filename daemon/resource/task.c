@@ -165,8 +165,9 @@ void task_account(struct resource *resource, struct account *account)
 	account_choose(account, resource->config->user, resource->context->self);
 	struct error why = account->error;
 	if (why.code == CODE_OK && !platform_child_knows(resource->config->stop_signal))
-		error_set(&why, CODE_UNSUPPORTED, "stop_signal %s does not exist on this host",
-		          resource->config->stop_signal);
+		(void)error_set(&why, CODE_UNSUPPORTED,
+		                "stop_signal %s does not exist on this host",
+		                resource->config->stop_signal);
 	resource_set_fit(resource, why.code == CODE_OK, why.text);
 }
 

@@ -225,7 +225,7 @@ static const struct config *load_print(struct print *print, const struct config 
 	if (before->setup.self == NO_MEMBER)
 		return NULL;
 	local_apply(before);
-	account_fill(before, 0, NULL, NULL);
+	(void)account_fill(before, 0, NULL, NULL);
 	return before;
 }
 

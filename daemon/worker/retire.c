@@ -64,7 +64,7 @@ static enum code load_before(struct work *work, const struct config *now, struct
 	        CODE_OK &&
 	    config_load(work->text, work->length, NULL, &work->config, &work->findings) != CODE_OK)
 		return error_set(error, CODE_DAMAGED, "%s: %s", NAME, work->findings.items[0].text);
-	account_fill(&work->config, 0, NULL, NULL);
+	(void)account_fill(&work->config, 0, NULL, NULL);
 	return CODE_OK;
 }
 

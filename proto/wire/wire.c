@@ -750,7 +750,7 @@ static enum code get_section(struct reader *reader, enum part where, unsigned *s
 		                 sections[i].name);
 	*seen |= 1u << i;
 	if (sections[i].get(&part, heartbeat, error) != CODE_OK) {
-		error_wrap(error, "%s", sections[i].name);
+		(void)error_wrap(error, "%s", sections[i].name);
 		return CODE_INVALID;
 	}
 	if (part.truncated)

@@ -118,8 +118,8 @@ static void load_case(int index, struct golden *golden)
 	}
 	size_t printed = 0;
 	if (golden->code == CODE_OK)
-		config_print(golden->config, golden->out + golden->out_length,
-		             OUT_BYTES - golden->out_length, &printed, NULL);
+		(void)config_print(golden->config, golden->out + golden->out_length,
+		                   OUT_BYTES - golden->out_length, &printed, NULL);
 	golden->out_length += printed;
 }
 
@@ -166,14 +166,14 @@ START_TEST(printed_config_loads_to_the_same_struct)
 		struct config *again = allocate(sizeof *again);
 		char *first = allocate(OUT_BYTES), *second = allocate(OUT_BYTES);
 		size_t first_length, second_length;
-		config_print(golden.config, first, OUT_BYTES, &first_length, NULL);
+		(void)config_print(golden.config, first, OUT_BYTES, &first_length, NULL);
 		enum code code = config_load(first, first_length, NULL, again, golden.findings);
 		ck_assert_msg(code == CODE_OK, "%s: %s", golden.name,
 		              golden.findings->items[0].text);
 		golden.config->setup.self = NO_MEMBER;
 		paths_find(golden.config);
 		ck_assert_mem_eq(again, golden.config, sizeof *again);
-		config_print(again, second, OUT_BYTES, &second_length, NULL);
+		(void)config_print(again, second, OUT_BYTES, &second_length, NULL);
 		ck_assert_str_eq(second, first);
 		free(second);
 		free(first);

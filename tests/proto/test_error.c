@@ -29,7 +29,7 @@ START_TEST(wrapping_puts_words_before_and_keeps_the_code)
 {
 	struct error error;
 
-	error_set(&error, CODE_INVALID, "lease: 2 has no unit");
+	(void)error_set(&error, CODE_INVALID, "lease: 2 has no unit");
 	ck_assert_int_eq(error_wrap(&error, "line %d", 7), CODE_INVALID);
 	ck_assert_str_eq(error.text, "line 7: lease: 2 has no unit");
 }
@@ -42,12 +42,12 @@ START_TEST(a_text_too_long_ends_early_with_its_zero)
 
 	memset(longer, 'x', sizeof longer);
 	longer[sizeof longer - 1] = '\0';
-	error_set(&error, CODE_INVALID, "%s", longer);
+	(void)error_set(&error, CODE_INVALID, "%s", longer);
 	ck_assert_uint_eq(strlen(error.text), ERROR_TEXT_BYTES - 1);
-	error_wrap(&error, "%s", "in front");
+	(void)error_wrap(&error, "%s", "in front");
 	ck_assert_uint_eq(strlen(error.text), ERROR_TEXT_BYTES - 1);
 	ck_assert_int_eq(strncmp(error.text, "in front: xxx", 13), 0);
-	error_wrap(&error, "%s", longer);
+	(void)error_wrap(&error, "%s", longer);
 	ck_assert_uint_eq(strlen(error.text), ERROR_TEXT_BYTES - 1);
 }
 END_TEST
@@ -58,8 +58,8 @@ START_TEST(a_text_one_byte_too_long_loses_just_that_byte)
 	char text[ERROR_TEXT_BYTES - 4] = "";
 
 	memset(text, 'x', sizeof text - 1);
-	error_set(&error, CODE_INVALID, "%s", text);
-	error_wrap(&error, "abc");
+	(void)error_set(&error, CODE_INVALID, "%s", text);
+	(void)error_wrap(&error, "abc");
 	ck_assert_uint_eq(strlen(error.text), ERROR_TEXT_BYTES - 1);
 	ck_assert_str_eq(error.text + 5, text + 1);
 }

@@ -86,7 +86,7 @@ static void localize(struct config *config, const struct options *options)
 
 	local_apply(config);
 	inherited_read_heirs(options->state_dir, &heirs);
-	account_fill(config, client_lock_holder(options->run_dir), &heirs, NULL);
+	(void)account_fill(config, client_lock_holder(options->run_dir), &heirs, NULL);
 }
 
 struct config *config_as_member(struct config *config, const struct options *options, uint8_t self)

@@ -106,7 +106,7 @@ static enum exit_code find_place(const struct options *options, struct plan *pla
 		               option_text(options, &user_option));
 	config->setup.name_hash = name_id(config->cluster);
 	config->setup.member_count = 1;
-	account_fill(config, 0, NULL, NULL);
+	(void)account_fill(config, 0, NULL, NULL);
 	return take_login(options, plan);
 }
 

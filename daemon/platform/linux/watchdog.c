@@ -344,7 +344,7 @@ static void undo_open(struct watchdog_device *device, struct error *error)
 	struct error why;
 	if (platform_watchdog_disarm(device, &why) == CODE_OK)
 		return;
-	error_wrap(error, "%s; before that", why.text);
+	(void)error_wrap(error, "%s; before that", why.text);
 	platform_watchdog_abandon(device);
 }
 

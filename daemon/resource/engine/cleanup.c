@@ -259,8 +259,9 @@ static bool is_in_doubt(struct cleaning *cleaning, const char *name,
 	struct error why;
 	if (!may_be_forged(cleaning, part, record, &why))
 		return false;
-	error_set(&cleaning->doubt, why.code, "%s; stop the resource by hand, then delete %s/%s",
-	          why.text, cleaning->context.run_dir, name);
+	(void)error_set(&cleaning->doubt, why.code,
+	                "%s; stop the resource by hand, then delete %s/%s", why.text,
+	                cleaning->context.run_dir, name);
 	return true;
 }
 
@@ -293,10 +294,12 @@ static enum code leave_unadopted(struct cleaning *cleaning, const char *name,
 	if (cleaning->asked->unadopted == NULL || is_configured(cleaning->config, record->role))
 		return code;
 	if (is_configured(cleaning->config, role) && !everywhere_is_role(record->role)) {
-		error_set(error, code, "role %s is no longer in the configuration", record->role);
+		(void)error_set(error, code, "role %s is no longer in the configuration",
+		                record->role);
 		return give_up(cleaning, name, record->resource, role, error);
 	}
-	error_set(cleaning->asked->unadopted, code, "%s and run `failoverd reload`", error->text);
+	(void)error_set(cleaning->asked->unadopted, code, "%s and run `failoverd reload`",
+	                error->text);
 	return CODE_OK;
 }
 
@@ -435,8 +438,9 @@ static enum code sift_record(void *context, const char *name, const struct run_r
 	const struct resource_part *part = clean_part_of(name, record);
 	struct error why;
 	if (part == NULL && is_of_this_boot(cleaning, record))
-		error_set(&why, CODE_DAMAGED,
-		          "this version of failoverd does not understand the run record %s", name);
+		(void)error_set(&why, CODE_DAMAGED,
+		                "this version of failoverd does not understand the run record %s",
+		                name);
 	else if (part == NULL || !may_be_forged(cleaning, part, record, &why))
 		return CODE_OK;
 	return unknown_record(cleaning->asked, &cleaning->context, name, record->resource,

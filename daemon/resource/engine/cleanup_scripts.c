@@ -56,9 +56,9 @@ static void on_stop_failed(struct resource *resource)
 	if (!resource->is_stop_final && instant_before(resource->stop_due, run->give_up_at))
 		return;
 	script_describe_stop(resource, why, sizeof why);
-	error_set(&orphan->error, CODE_SYSTEM,
-	          "%s; stop the resource by hand, then delete %s/left.%s.%s", why,
-	          resource->context->run_dir, orphan->entry->part->what, resource->config->name);
+	(void)error_set(
+	    &orphan->error, CODE_SYSTEM, "%s; stop the resource by hand, then delete %s/left.%s.%s",
+	    why, resource->context->run_dir, orphan->entry->part->what, resource->config->name);
 	on_report(resource, REPORT_FAILED);
 }
 

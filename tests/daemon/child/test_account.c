@@ -30,7 +30,7 @@ static struct config filled(void)
 	                  {.type = RESOURCE_PROCESS},
 	                  {.type = RESOURCE_SCRIPT},
 	                  {.type = RESOURCE_PROCESS, .user = "web"}}};
-	account_fill(&config, 0, NULL, NULL);
+	(void)account_fill(&config, 0, NULL, NULL);
 	return config;
 }
 
@@ -51,7 +51,7 @@ START_TEST(the_store_of_a_witness_shares_no_account_with_services)
 	struct config config = {.setup.member_count = 1, .members = {{.type = WITNESS_ETCD}}};
 	if (geteuid() != 0)
 		return;
-	account_fill(&config, 0, NULL, NULL);
+	(void)account_fill(&config, 0, NULL, NULL);
 	ck_assert_str_eq(config.members[0].user, "failoverd-store");
 }
 END_TEST

@@ -389,7 +389,8 @@ static void name_place(const struct keepalived *import, unsigned source, struct 
 	struct text place = {0};
 	if (last->is_broken)
 		keepalived_place(&import->sources[source], last->tree.last_line, &place);
-	error_wrap(error, "%.320s", last->is_broken ? place.bytes : import->sources[source].path);
+	(void)error_wrap(error, "%.320s",
+	                 last->is_broken ? place.bytes : import->sources[source].path);
 }
 
 enum code keepalived_read(struct keepalived *import, const struct keepalived_source *sources,

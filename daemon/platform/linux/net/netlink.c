@@ -103,9 +103,9 @@ static enum code open_network(struct network **network, bool is_deaf, struct err
 	made->requests = open_requests();
 	made->news = is_deaf ? NULL : open_news();
 	if (made->control < 0 || made->requests == NULL || (made->news == NULL && !is_deaf)) {
-		error_set(error, CODE_SYSTEM,
-		          "cannot open a netlink socket to manage the network: %s",
-		          strerror(errno));
+		(void)error_set(error, CODE_SYSTEM,
+		                "cannot open a netlink socket to manage the network: %s",
+		                strerror(errno));
 		network_close(made);
 		return CODE_SYSTEM;
 	}

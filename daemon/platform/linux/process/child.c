@@ -478,8 +478,8 @@ static enum code open_ends(struct child *child, struct ends *ends,
 	ends->input = open_input(child, options);
 	if (ends->input < 0 || !open_output(options->output_path, output) ||
 	    socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, channel) != 0)
-		error_set(error, CODE_SYSTEM, "cannot start %s: %s", child->program,
-		          strerror(errno));
+		(void)error_set(error, CODE_SYSTEM, "cannot start %s: %s", child->program,
+		                strerror(errno));
 	child->fds[WATCHED_OUTPUT] = output[0];
 	child->fds[WATCHED_CHANNEL] = channel[0];
 	ends->output = output[1];
@@ -523,14 +523,15 @@ static enum code start_process(struct child *child, const struct child_options *
 	child->fds[WATCHED_END] = procfs_open(pid);
 	struct process facts;
 	if (child->fds[WATCHED_END] < 0)
-		error_set(error, CODE_UNSUPPORTED,
-		          "cannot watch a child process: %s (needs Linux 5.3)", strerror(errno));
+		(void)error_set(error, CODE_UNSUPPORTED,
+		                "cannot watch a child process: %s (needs Linux 5.3)",
+		                strerror(errno));
 	else if (procfs_query(pid, &facts)) {
 		child->id.started = facts.started;
 		return CODE_OK;
 	} else
-		error_set(error, CODE_SYSTEM, "cannot inspect process %d; is /proc mounted?",
-		          (int)pid);
+		(void)error_set(error, CODE_SYSTEM, "cannot inspect process %d; is /proc mounted?",
+		                (int)pid);
 	return CODE_SYSTEM;
 }
 

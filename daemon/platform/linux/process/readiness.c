@@ -238,7 +238,8 @@ enum code readiness_open(struct readiness_socket **readiness, uv_loop_t *loop, c
 		    "process sent to this socket: run `failoverd reload`",
 		    path);
 	if (!open_socket(made, path)) {
-		error_set(error, CODE_SYSTEM, "cannot listen at %s: %s", path, strerror(errno));
+		(void)error_set(error, CODE_SYSTEM, "cannot listen at %s: %s", path,
+		                strerror(errno));
 		close_socket(made);
 		return CODE_SYSTEM;
 	}
