@@ -168,7 +168,7 @@ daemon_lib = static_library('daemon',
   c_pch: platform_headers, override_options: small, c_args: sections,
   include_directories: root, dependencies: [config, uv, sodium, cjson, platform_dependencies])
 daemon = declare_dependency(link_with: [tools_lib, daemon_lib], include_directories: root,
-  dependencies: daemon_dependencies)
+  sources: tools_headers, dependencies: daemon_dependencies)
 
 # Whole libraries, so that their parts keep their order: the kernel maps the neighbours of each page
 # that is run, and the daemon locks what is mapped. The linker drops what a program does not use.
@@ -179,7 +179,7 @@ linking = {
   'install': true, 'install_dir': get_option('sbindir'),
 }
 # Beside failoverd, which executes it, in the build directory too.
-tools_exe = executable('failoverd-tools', tools_main,
+tools_exe = executable('failoverd-tools', tools_main, tools_headers,
   program_resources.get('failoverd-tools', []), link_with: tools_lib, kwargs: linking)
 failoverd_exe = executable('failoverd', 'main/main.c', program_resources.get('failoverd', []),
   link_depends: tools_exe, kwargs: linking)

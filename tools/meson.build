@@ -42,6 +42,7 @@ tools_sources = import_sources + files(
   'check_driver/course.c',
   'check_driver/trial.c',
   'client/client.c',
+  'client/decode.c',
   'client/document.c',
   'client/exposed.c',
   'client/gather.c',
@@ -130,5 +131,19 @@ tools_sources = import_sources + files(
   'web/command.c',
 )
 tools_main = files('main.c')
+
+# For each document, the header tools/NAME_types.h: see client/decode.h.
+schemas = {
+  'status': '../daemon/status/status.schema.json',
+}
+tools_headers = []
+foreach name, schema : schemas
+  types = custom_target(input: ['client/generate.py', schema],
+    output: [name + '_types.h', name + '_types.c'],
+    command: [find_program('python3'), '@INPUT0@', name, '@INPUT1@', '@OUTPUT@'])
+  tools_headers += types[0]
+  tools_sources += types
+endforeach
+
 tools_lib = static_library('tools', tools_sources, override_options: small, c_args: sections,
   include_directories: root, dependencies: daemon_dependencies)

@@ -130,6 +130,7 @@ daemon_tests = {
     'acknowledged': ['pure', 'portable'],
     'audit': ['pure', 'portable'],
     'config_versions': [],
+    'decode': ['pure', 'portable'],
     'join': [],
     'new_role': ['pure', 'portable'],
     'role_order': ['pure', 'portable'],

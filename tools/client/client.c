@@ -446,6 +446,15 @@ enum exit_code client_status(const struct options *options, cJSON **status)
 	return result;
 }
 
+enum exit_code client_read_status(const struct options *options, struct status **status)
+{
+	cJSON *document = nullptr;
+	const enum exit_code result = client_status(options, &document);
+
+	*status = status_take(document);
+	return result;
+}
+
 /* Returns whether the guard has exited. Tests the guard's process, not its lock, because the guard
  * drops the lock for a moment when a reload replaces its program. */
 static bool has_guard_exited(const char *run_dir)

@@ -11,6 +11,7 @@
 #include "daemon/main/options.h"
 #include "proto/base/clock.h"
 #include "proto/base/error.h"
+#include "tools/status_types.h"
 
 struct client;
 
@@ -54,6 +55,8 @@ enum exit_code client_fetch(const struct options *options, const struct control_
 /* Fetches the status document, which the caller frees; prints a message on failure. If the daemon
  * has just started, waits until it has heard the other members. */
 enum exit_code client_status(const struct options *options, cJSON **status);
+/* As client_status. Sets *status on failure too; free it with cleanup_status. */
+enum exit_code client_read_status(const struct options *options, struct status **status);
 /* Waits, silently and for at most options->timeout, while the guard lives but no worker answers,
  * as in a reload. */
 void client_await_worker(const struct options *options);
