@@ -51,7 +51,7 @@ static void list_candidates(struct journal_entry *entry, const struct member *me
 		/* A primary cannot be promoted, but it is not stale. */
 		const char *word =
 		    node->unfit == UNFIT_STALE && set_has(copies.in_sync, node->member)
-			? condition_word(CONDITION_IN_SYNC)
+			? sync_word(SYNC_CURRENT)
 			: candidate_word(node);
 		char penalty[32] = "";
 		if (node->penalty != 0 && node->penalty != PENALTY_UNKNOWN)

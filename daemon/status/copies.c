@@ -56,7 +56,7 @@ static const char *driver_detail(const struct dataset *s, const struct copy_view
 static bool has_left_set(const struct dataset *s, const struct copy_view *copy)
 {
 	return s->view.shrunk_s != 0 && !s->view.is_void && !copy->is_in_set &&
-	       copy->condition != CONDITION_UNKNOWN;
+	       copy->sync != SYNC_UNKNOWN;
 }
 
 /* Appends since when a copy is stale. The in-sync set records only when it last shrank, which with
@@ -97,44 +97,43 @@ static void append_lag(const struct dataset *s, const struct copy_view *copy, co
 	text_append(out, COPIES_TEXT_BYTES, " behind");
 }
 
-/* Appends the copy's condition in the form that follows "beta is", such as "stale since 03:12
+/* Appends the copy's state in the form that follows "beta is", such as "stale since 03:12
  * UTC". */
-static void append_condition(const struct dataset *s, const struct copy_view *copy,
-                             char out[COPIES_TEXT_BYTES])
+static void append_sync(const struct dataset *s, const struct copy_view *copy,
+                        char out[COPIES_TEXT_BYTES])
 {
-	static const char *const texts[COPY_CONDITIONS] = {
-	    [CONDITION_UNKNOWN] = "not known to be in sync",
-	    [CONDITION_UNSEEDED] = "not seeded",
-	    [CONDITION_PRIMARY] = "primary",
-	    [CONDITION_IN_SYNC] = "in sync",
-	    [CONDITION_FOLLOWING] = "following",
-	    [CONDITION_CATCHING_UP] = "catching up",
-	    [CONDITION_REBUILDING] = "being rebuilt",
-	    [CONDITION_STALE] = "stale",
-	    [CONDITION_BROKEN] = "broken",
+	static const char *const texts[COPY_SYNCS] = {
+	    [SYNC_UNKNOWN] = "not known to be in sync",
+	    [SYNC_UNSEEDED] = "not seeded",
+	    [SYNC_PRIMARY] = "primary",
+	    [SYNC_CURRENT] = "in sync",
+	    [SYNC_FOLLOWING] = "following",
+	    [SYNC_CATCHING_UP] = "catching up",
+	    [SYNC_REBUILDING] = "being rebuilt",
+	    [SYNC_STALE] = "stale",
+	    [SYNC_BROKEN] = "broken",
 	};
-	const bool is_async = s->view.is_async && copy->condition == CONDITION_IN_SYNC;
+	const bool is_async = s->view.is_async && copy->sync == SYNC_CURRENT;
 
-	text_append(out, COPIES_TEXT_BYTES, "%s",
-	            is_async ? "asynchronous" : texts[copy->condition]);
-	if (copy->condition == CONDITION_STALE && has_left_set(s, copy))
+	text_append(out, COPIES_TEXT_BYTES, "%s", is_async ? "asynchronous" : texts[copy->sync]);
+	if (copy->sync == SYNC_STALE && has_left_set(s, copy))
 		append_since(s, out);
-	if (copy->is_connected && (is_async || copy->condition == CONDITION_FOLLOWING ||
-	                           copy->condition == CONDITION_CATCHING_UP))
+	if (copy->is_connected &&
+	    (is_async || copy->sync == SYNC_FOLLOWING || copy->sync == SYNC_CATCHING_UP))
 		append_lag(s, copy, ", ", out);
 	if (is_async)
 		text_append(out, COPIES_TEXT_BYTES, " (max_lag %s)",
 		            health_seconds((struct span){s->role->max_lag.ns - 1}).text);
 }
 
-/* Appends the copy's condition and the reason for it. */
+/* Appends the copy's state and the reason for it. */
 static void append_copy(const struct dataset *s, const struct copy_view *copy,
                         char out[COPIES_TEXT_BYTES])
 {
 	const char *detail = driver_detail(s, copy);
 
-	append_condition(s, copy, out);
-	if (copy->fault != FAULT_NONE && copy->condition != CONDITION_REBUILDING &&
+	append_sync(s, copy, out);
+	if (copy->fault != FAULT_NONE && copy->sync != SYNC_REBUILDING &&
 	    (copy->fault != FAULT_BROKEN || detail[0] == '\0'))
 		text_append(out, COPIES_TEXT_BYTES, ": %s", fault_text(copy->fault));
 	if (detail[0] != '\0' && strcmp(detail, verb_word(VERB_REBUILD)) != 0)
@@ -149,7 +148,7 @@ static void add_copy(cJSON *list, const struct dataset *s, const struct copy_vie
 	append_copy(s, copy, text);
 	utc_format(s->view.shrunk_s * INT64_C(1000), since);
 	json_member(json, "member", s->setup, copy->member);
-	json_text(json, "state", condition_word(copy->condition), true);
+	json_text(json, "state", sync_word(copy->sync), true);
 	json_text(json, "reason", fault_word(copy->fault), true);
 	json_text(json, "text", text, true);
 	json_text(json, "driver_state", copy_word(copy->state), copy->state != COPY_UNKNOWN);
@@ -348,9 +347,8 @@ const char *status_copy_word(const struct status_sources *from, uint8_t role, ui
 	if (copy == NULL)
 		return unfit_word(UNFIT_STALE);
 	if (!set_has(view.in_sync, node))
-		return condition_word(copy->condition);
-	return copy->fault != FAULT_NONE ? fault_word(copy->fault)
-	                                 : condition_word(CONDITION_CATCHING_UP);
+		return sync_word(copy->sync);
+	return copy->fault != FAULT_NONE ? fault_word(copy->fault) : sync_word(SYNC_CATCHING_UP);
 }
 
 /* --- forecasts */
@@ -488,13 +486,11 @@ static void warn_of_copy(const struct status_health *health, const struct datase
 		json_sentence(health->risks, "%s: the replicated data on %s is %s", s->role->name,
 		              node, text);
 	else if (!copies_lack_current(&s->view) &&
-	         (copy->condition == CONDITION_BROKEN ||
-	          (s->view.primary != NO_MEMBER &&
-	           (copy->fault > FAULT_UNREACHABLE || is_remarked))))
-		json_sentence(copy->condition == CONDITION_BROKEN ? health->risks
-		                                                  : health->warnings,
+	         (copy->sync == SYNC_BROKEN || (s->view.primary != NO_MEMBER &&
+	                                        (copy->fault > FAULT_UNREACHABLE || is_remarked))))
+		json_sentence(copy->sync == SYNC_BROKEN ? health->risks : health->warnings,
 		              "%s: the replicated data on %s is %s", s->role->name, node, text);
-	else if (s->view.data == 0 && copy->condition == CONDITION_BROKEN)
+	else if (s->view.data == 0 && copy->sync == SYNC_BROKEN)
 		json_sentence(health->causes, "%s: the replicated data on %s is %s", s->role->name,
 		              node, text);
 }

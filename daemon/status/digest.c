@@ -73,7 +73,7 @@ static void mix_copies(uint64_t *digest, const struct member *member, uint8_t ro
 	mix_all(digest, values, sizeof values);
 	for (uint8_t i = 0; i < view.count; i++) {
 		const struct copy_view *copy = &view.copies[i];
-		const uint64_t its[] = {copy->condition, copy->fault, copy->state, copy->has_kept,
+		const uint64_t its[] = {copy->sync, copy->fault, copy->state, copy->has_kept,
 		                        copy->is_connected};
 
 		mix_all(digest, its, sizeof its);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Works out the condition of each copy. Only the owner knows when an in-sync set is committed. Any
+ * Works out how far each copy is in sync. Only the owner knows when an in-sync set is committed. Any
  * member with a quorum knows the last committed set or a later one, and what each voter has stored.
  * So a copy is called in sync if the newest set includes it, and the sets stored by a majority do
  * too. That stays true while only the floor or the epoch changes.
@@ -128,37 +128,35 @@ static bool asks_for_rebuild(const struct copies_view *view, const struct copy_r
 	       (!is_to_start || report->data != view->data || report->is_withdrawing);
 }
 
-static enum copy_condition condition_of(const struct sources *from, const struct copies_view *view,
-                                        const struct copy_view *copy)
+static enum copy_sync sync_of(const struct sources *from, const struct copies_view *view,
+                              const struct copy_view *copy)
 {
 	const struct setup_role *role = &from->m->setup->roles[from->role];
 	const struct replica_report *seen = seen_by_primary(from, view->primary, copy->member);
 	const struct copy_report *report = last_report(from, copy->member);
 	const bool has_lost_data = copy->fault >= FAULT_EMPTY && copy->fault <= FAULT_ROLLED_BACK;
 	if (copy->member == view->primary)
-		return CONDITION_PRIMARY;
+		return SYNC_PRIMARY;
 	if (seen != NULL && asks_for_rebuild(view, report) && seen->permit == report->ticket &&
 	    copy->fault != FAULT_UNREACHABLE)
-		return CONDITION_REBUILDING;
+		return SYNC_REBUILDING;
 	if (copy->fault == FAULT_BROKEN || copy->fault == FAULT_UNRESPONSIVE)
-		return CONDITION_BROKEN;
+		return SYNC_BROKEN;
 	if (!view->has_quorum)
-		return CONDITION_UNKNOWN;
+		return SYNC_UNKNOWN;
 	if (view->data == 0)
-		return copy_is_seen(copy) && copy->data == 0 ? CONDITION_UNSEEDED
-		                                             : CONDITION_UNKNOWN;
+		return copy_is_seen(copy) && copy->data == 0 ? SYNC_UNSEEDED : SYNC_UNKNOWN;
 	if (copy->is_in_set && !has_lost_data && majority_agrees(from, copy->member, true))
-		return CONDITION_IN_SYNC;
+		return SYNC_CURRENT;
 	/* A primary may list a replica as connected for minutes after the replica has lost
 	 * power. */
 	if (copy->is_connected && !has_lost_data && copy->fault != FAULT_UNREACHABLE)
 		return !copy->is_in_set && copy->lag.ns <= role->max_lag.ns &&
 		               set_size(view->last_set) >= role->copies
-		           ? CONDITION_FOLLOWING
-		           : CONDITION_CATCHING_UP;
+		           ? SYNC_FOLLOWING
+		           : SYNC_CATCHING_UP;
 	/* A void in-sync set does not count, but its members may well be current. */
-	return set_has(view->last_set, copy->member) && !has_lost_data ? CONDITION_UNKNOWN
-	                                                               : CONDITION_STALE;
+	return set_has(view->last_set, copy->member) && !has_lost_data ? SYNC_UNKNOWN : SYNC_STALE;
 }
 
 static struct copy_view view_copy(const struct sources *from, const struct copies_view *view,
@@ -180,7 +178,7 @@ static struct copy_view view_copy(const struct sources *from, const struct copie
 		copy.lag = span_ms(seen->lag_ms);
 	}
 	copy.fault = fault_of(from, view, &copy);
-	copy.condition = condition_of(from, view, &copy);
+	copy.sync = sync_of(from, view, &copy);
 	return copy;
 }
 
@@ -244,7 +242,7 @@ bool member_view_copies(const struct member *m, uint8_t r, struct instant now,
 		view->copies[view->count++] = copy;
 		view->is_async |= last_report(&from, copy.member)->is_async;
 		view->counts_transactions |= last_report(&from, copy.member)->counts_transactions;
-		if (copy.condition == CONDITION_PRIMARY || copy.condition == CONDITION_IN_SYNC)
+		if (copy.sync == SYNC_PRIMARY || copy.sync == SYNC_CURRENT)
 			view->in_sync |= member_bit(copy.member);
 	}
 	view_waiting(&from, view);
@@ -296,16 +294,16 @@ uint16_t copies_blocking_disks(const struct member *m, const struct copies_view 
 
 /* --- words */
 
-const char *condition_word(enum copy_condition condition)
+const char *sync_word(enum copy_sync sync)
 {
-	static const char *const words[COPY_CONDITIONS] = {
-	    [CONDITION_UNKNOWN] = "unknown",       [CONDITION_UNSEEDED] = "unseeded",
-	    [CONDITION_PRIMARY] = "primary",       [CONDITION_IN_SYNC] = "in-sync",
-	    [CONDITION_FOLLOWING] = "following",   [CONDITION_CATCHING_UP] = "catching-up",
-	    [CONDITION_REBUILDING] = "rebuilding", [CONDITION_STALE] = "stale",
-	    [CONDITION_BROKEN] = "broken",
+	static const char *const words[COPY_SYNCS] = {
+	    [SYNC_UNKNOWN] = "unknown",       [SYNC_UNSEEDED] = "unseeded",
+	    [SYNC_PRIMARY] = "primary",       [SYNC_CURRENT] = "in-sync",
+	    [SYNC_FOLLOWING] = "following",   [SYNC_CATCHING_UP] = "catching-up",
+	    [SYNC_REBUILDING] = "rebuilding", [SYNC_STALE] = "stale",
+	    [SYNC_BROKEN] = "broken",
 	};
-	return words[condition];
+	return words[sync];
 }
 
 static const struct {

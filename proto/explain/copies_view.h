@@ -9,18 +9,18 @@
 
 #include "proto/member.h"
 
-enum copy_condition {
-	CONDITION_UNKNOWN, /* this member cannot know the newest in-sync set */
-	CONDITION_UNSEEDED,
-	CONDITION_PRIMARY,
-	CONDITION_IN_SYNC,
-	CONDITION_FOLLOWING, /* the copy is within max_lag, but enough other copies are in sync */
-	CONDITION_CATCHING_UP,
-	CONDITION_REBUILDING,
-	CONDITION_STALE,
-	CONDITION_BROKEN,
+enum copy_sync {
+	SYNC_UNKNOWN, /* this member cannot know the newest in-sync set */
+	SYNC_UNSEEDED,
+	SYNC_PRIMARY,
+	SYNC_CURRENT,
+	SYNC_FOLLOWING, /* the copy is within max_lag, but enough other copies are in sync */
+	SYNC_CATCHING_UP,
+	SYNC_REBUILDING,
+	SYNC_STALE,
+	SYNC_BROKEN,
 };
-enum { COPY_CONDITIONS = CONDITION_BROKEN + 1 };
+enum { COPY_SYNCS = SYNC_BROKEN + 1 };
 
 /* What is wrong with a copy now. The first fault that applies is reported. */
 enum copy_fault {
@@ -42,7 +42,7 @@ enum { COPY_FAULTS = FAULT_DISCONNECTED + 1 };
 
 struct copy_view {
 	uint8_t member;
-	enum copy_condition condition;
+	enum copy_sync sync;
 	enum copy_fault fault;
 	bool is_in_set;
 	/* The next four fields are what the copy's node last reported, which may be long ago. */
@@ -105,7 +105,7 @@ uint16_t copies_blocking_disks(const struct member *m, const struct copies_view 
                                uint16_t down);
 
 /* These functions return the word for JSON output; "" for FAULT_NONE. */
-const char *condition_word(enum copy_condition condition);
+const char *sync_word(enum copy_sync sync);
 const char *fault_word(enum copy_fault fault);
 /* A clause about the copy, such as "it is empty"; "" for FAULT_NONE. */
 const char *fault_text(enum copy_fault fault);

@@ -71,9 +71,9 @@ START_TEST(a_copy_is_in_sync_only_when_a_majority_has_stored_that)
 	struct solo *s = with_set("B");
 
 	store(s, "BC", record_of(2, "BC"));
-	ck_assert_int_eq(view_of(s).copies[C].condition, CONDITION_CATCHING_UP);
+	ck_assert_int_eq(view_of(s).copies[C].sync, SYNC_CATCHING_UP);
 	store(s, "D", record_of(2, "BC"));
-	ck_assert_int_eq(view_of(s).copies[C].condition, CONDITION_IN_SYNC);
+	ck_assert_int_eq(view_of(s).copies[C].sync, SYNC_CURRENT);
 	store(s, "B", record_of(3, "BC")); /* a new floor */
 	ck_assert_uint_eq(view_of(s).in_sync, member_bit(B) | member_bit(C));
 	ck_assert_uint_eq(view_of(s).missing, 0);
@@ -88,7 +88,7 @@ START_TEST(writes_wait_until_a_majority_has_stored_the_loss_of_a_copy)
 	report_of(s, B)->replicas[0].behind = REPLICA_DISCONNECTED;
 	ck_assert_uint_eq(view_of(s).missing, member_bit(C));
 	store(s, "AB", record_of(2, "B"));
-	ck_assert_int_eq(view_of(s).copies[C].condition, CONDITION_STALE);
+	ck_assert_int_eq(view_of(s).copies[C].sync, SYNC_STALE);
 	ck_assert_uint_eq(view_of(s).missing, member_bit(C));
 	store(s, "E", record_of(2, "B"));
 	ck_assert_uint_eq(view_of(s).missing, 0);
@@ -104,9 +104,9 @@ START_TEST(a_member_of_the_set_with_other_data_is_not_in_sync)
 	ck_assert_int_eq(view_of(s).copies[C].fault, FAULT_ROLLED_BACK);
 	ck_assert_uint_eq(view_of(s).in_sync, member_bit(B));
 	*report_of(s, C) = (struct copy_report){.state = COPY_EMPTY, .ticket = 5};
-	ck_assert_int_eq(view_of(s).copies[C].condition, CONDITION_STALE);
+	ck_assert_int_eq(view_of(s).copies[C].sync, SYNC_STALE);
 	report_of(s, B)->replicas[0].permit = 5;
-	ck_assert_int_eq(view_of(s).copies[C].condition, CONDITION_REBUILDING);
+	ck_assert_int_eq(view_of(s).copies[C].sync, SYNC_REBUILDING);
 	*report_of(s, C) = (struct copy_report){.state = COPY_PRIMARY, .data = DATA};
 	ck_assert_int_eq(view_of(s).copies[C].fault, FAULT_WRITABLE);
 	free(s);

@@ -114,7 +114,7 @@ static bool is_told(struct stage *stage, const struct words *words)
 	return stage->heard;
 }
 
-static const struct condition {
+static const struct awaitable {
 	const char *name;
 	unsigned words_min, words_max; /* operands */
 	bool (*holds)(struct stage *stage, const struct words *words);
@@ -133,7 +133,7 @@ bool action_until(struct stage *stage, const struct words *words)
 		rest.count -= 2;
 	}
 	for (unsigned i = 0; i < sizeof conditions / sizeof conditions[0]; i++) {
-		const struct condition *condition = &conditions[i];
+		const struct awaitable *condition = &conditions[i];
 		if (rest.count < 2 || strcmp(rest.word[1], condition->name) != 0)
 			continue;
 		if (rest.count - 2 < condition->words_min || rest.count - 2 > condition->words_max)
