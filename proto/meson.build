@@ -2,6 +2,7 @@
 # The rules and bytes of the cluster: no I/O, no clock, no allocation. Links libsodium alone.
 proto_sources = files(
   'base/bytes.c',
+  'base/condition.c',
   'base/constraint.c',
   'base/error.c',
   'base/generation.c',

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Works out how far each copy is in sync. Only the owner knows when an in-sync set is committed. Any
+ * Works out the state of each copy. Only the owner knows when an in-sync set is committed. Any
  * member with a quorum knows the last committed set or a later one, and what each voter has stored.
  * So a copy is called in sync if the newest set includes it, and the sets stored by a majority do
  * too. That stays true while only the floor or the epoch changes.
