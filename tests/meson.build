@@ -26,7 +26,7 @@ if host_machine.system() == 'linux'
   parts += ['real/chaos', 'compatibility', 'fuzz', 'lab/tools', 'linux', 'simulated/recorded',
     'simulated/search', 'tidy']
   if get_option('b_sanitize') == 'none'
-    parts += 'scripts'
+    parts += ['lint', 'scripts']
   endif
 else
   parts += host_machine.system()
