@@ -166,6 +166,7 @@ static bool next_line(char **text, struct line *line)
 		int used = 0;
 		*end = '\0';
 		*text = end + 1;
+		/* NOLINTNEXTLINE(*-number-conversion,cert-err34-c): 16 digits cannot overflow. */
 		if (sscanf(begin, "%31s %16" SCNx64 " %c%n", line->name, &line->digest, &work,
 		           &used) != 3)
 			continue;

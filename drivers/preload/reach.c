@@ -22,7 +22,7 @@
 enum { GATEWAYS_MAX = 4, PLACES_MAX = 1024, LIST_BYTES = 8192, TROUBLE_BYTES = 160 };
 
 enum use {
-	USE_NONE,
+	USE_NONE = 0,
 	USE_SERVER = 's',  /* the server listens here by itself */
 	USE_CLIENTS = 'c', /* listen here for everybody */
 	USE_PEERS = 'n',   /* listen here for the peers */
@@ -242,6 +242,7 @@ static void follow_list(void)
 
 	if (file < 0)
 		return;
+	/* NOLINTNEXTLINE(clang-analyzer-unix.BlockInCriticalSection): the file is local. */
 	const ssize_t length = read(file, text, sizeof text - 1);
 	drop(file);
 	if (length < 0 || (strcmp(text, list) == 0 && trouble[0] == '\0'))

@@ -98,7 +98,8 @@ static struct census count_containers(const struct oversight *oversight,
 /* Returns whether the processes that have just ended were not the service. */
 static bool were_helpers(struct watch *watch, const struct instance *instance)
 {
-	const struct instant end = instant_minus(platform_now(), span_ms(watch->empties * LOOK_MS));
+	const struct instant end =
+	    instant_minus(platform_now(), span_ms((int64_t)watch->empties * LOOK_MS));
 	const struct span lifetime = instant_since(end, instance->now.up_at);
 	const int64_t difference = llabs(lifetime.ns - watch->last_lifetime.ns);
 	watch->last_lifetime = lifetime;
