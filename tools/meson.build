@@ -137,13 +137,16 @@ schemas = {
   'status': '../daemon/status/status.schema.json',
 }
 tools_headers = []
+tools_types = []
 foreach name, schema : schemas
   types = custom_target(input: ['client/generate.py', schema],
     output: [name + '_types.h', name + '_types.c'],
     command: [find_program('python3'), '@INPUT0@', name, '@INPUT1@', '@OUTPUT@'])
   tools_headers += types[0]
-  tools_sources += types
+  tools_types += types
 endforeach
+tools_sources += tools_types
+alias_target('generated-headers', tools_types)
 
 tools_lib = static_library('tools', tools_sources, override_options: small, c_args: sections,
   include_directories: root, dependencies: daemon_dependencies)

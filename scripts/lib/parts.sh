@@ -10,13 +10,14 @@
 computing_quick=(scenario unit-pure sim golden tidy)
 waiting_quick=(netns)
 
-computing_ci=(sanitizers-pure windows-pure systemd-image scenario sim lint unit-pure golden tidy)
+computing_ci=(sanitizers-pure windows-pure systemd-image scenario sim lint unit-pure golden tidy
+	lint-windows)
 waiting_ci=(netns systemd windows chaos drivers powershell)
 alone_ci=(sanitizers sanitizers-daemon)
 
 # ansible follows systemd-image, whose system it uses. It computes for most of its time.
 computing_release=(mutants packages systemd-image sanitizers-pure ansible windows-pure sim fuzz
-	contracts oracle scenario lint unit-pure golden tidy search)
+	contracts oracle scenario lint unit-pure golden tidy search lint-windows)
 # These parts wait for most of their time, and have passed on a busy machine.
 idle_release=(windows-sweeps)
 # netns keeps the processors busy, so the parts that run beside it are those that need them least.
@@ -59,7 +60,9 @@ packages_of() {
 	[ "$set" != ci ] || local -a packages_test=("${packages_test_ci[@]}")
 	case $1 in
 	unit-pure | golden | scenario | sim | fuzz | sanitizers-pure | gate_silence | tidy) ;;
-	search | powershell | contracts | lint | oracle) ;;
+	search | powershell | contracts | oracle) ;;
+	lint) list=(clang-tidy-22) ;;
+	lint-windows) list=(clang-tidy-22 "${packages_windows[@]}") ;;
 	generated_mutants) list=(clang python3-clang) ;;
 	model) list=(spin) ;;
 	windows*)
@@ -107,6 +110,7 @@ install_for() {
 	# The package depends on the daemons of Pacemaker and Corosync, which Debian would start.
 	[[ ! " $* " =~ \ (oracle|mutants)\  ]] || need_unpacked pacemaker pacemaker-cli-utils
 	[[ " $* " != *" lint "* ]] || need_conda linters "${conda_linters[@]}"
+	[[ " $* " != *" lint "* ]] || need_node_linters
 	[[ ! " $* " =~ \ (systemd|services)\  || $set = ci ]] || need_conda podman "${conda_quadlet[@]}"
 	[[ " $* " != *" stores "* ]] || need_conda object-stores "${conda_object_stores[@]}"
 	[[ " $* " != *" drivers "* || $set = ci ]] || need_conda valkey "${conda_valkey[@]}"
@@ -238,14 +242,20 @@ part_sanitizers-daemon() {
 build_windows() {
 	local -a options=(--cross-file scripts/cross/mingw64.ini -Ddebug=false)
 	windows=build-windows
-	if [[ $set = ci || $part = windows-sweeps ]]; then
+	if [[ $set = ci || $part = windows-sweeps || $part = lint-windows ]]; then
 		windows=build-windows-unoptimized
 		options+=(--cross-file scripts/cross/unoptimized.ini)
 	fi
-	scripts/fetch-sources --if-missing &>>"$log" &&
+	flock subprojects scripts/fetch-sources --if-missing &>>"$log" &&
 		build $windows "${options[@]}" 2>>"$log" && return
 	fail
 	return 1
+}
+
+# clang-tidy needs only the compiler's options and the generated headers.
+part_lint-windows() {
+	local -a targets=(generated-headers)
+	build_windows && command_part python3 -B tests/lint/check.py --build $windows --only clang-tidy
 }
 
 # under_wine OPTION...

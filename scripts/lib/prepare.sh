@@ -32,6 +32,7 @@ packages_drivers=(postgresql pgbackrest pgbouncer "${packages_async[@]}" acl att
 	mariadb-server mariadb-backup python3-pymysql)
 # Each distribution has other versions of these tools. Later versions of mypy drop Python 3.9.
 conda_linters=(clang-format=14.0.6 mypy=1.19.1 ruff=0.16.9 shellcheck=0.11.0)
+conda_node=(nodejs=26.10.0)
 conda_object_stores=(minio-server=2025.01.20 seaweedfs=4.18)
 conda_postgresql=(16.14 17.10 18.6)
 # Only its generator of units is used, which Debian 12 lacks.
@@ -154,6 +155,26 @@ need_conda() {
 	micromamba create -q -y -p "$prefix" --override-channels -c conda-forge "${@:2}" ||
 		die "micromamba could not install: $wanted"
 	printf '%s\n' "$wanted" >"$prefix/versions"
+}
+
+# The npm packages that tests/lint/package-lock.json pins go into build/node-linters. A host without
+# Node.js 26 gets that in build/node.
+need_node_linters() {
+	local prefix=$root/build/node-linters lock=$root/tests/lint/package-lock.json version
+	local PATH=$root/build/node/bin:$PATH
+	version=$(node -p 'parseInt(process.versions.node)' 2>/dev/null)
+	if [ "${version:-0}" -lt 26 ] || ! command -v npm >/dev/null; then
+		need_conda node "${conda_node[@]}"
+		[ -x "$root/build/node/bin/npm" ] || return 0
+		hash -r # the shell may remember the path of another version
+	fi
+	! cmp -s "$lock" "$prefix/installed" || return 0
+	say "Missing packages, to be installed with npm in $prefix: eslint typescript"
+	may_install || die "packages are missing; run again with --yes to install them"
+	mkdir -p "$prefix" && cp "${lock%/*}/package.json" "$lock" "$prefix"
+	(cd "$prefix" && npm ci --loglevel=error --ignore-scripts --no-audit --no-fund >&2) ||
+		die "npm could not install the packages of $lock"
+	cp "$lock" "$prefix/installed"
 }
 
 # Debian 12 has MariaDB 10.11. That of Debian 13 is unpacked into build/mariadb-11.8.
