@@ -75,8 +75,6 @@ enum code applied_find(const struct options *options, const struct versions *ver
 		                 "%s is not the configuration in use, and this host has no copy of "
 		                 "the one in use: apply or undo the edit",
 		                 versions->file);
-	/* Make the applied copy readable for the daemon's user; earlier versions did not. */
-	(void)platform_secret_share(*path, error);
 	if (platform_lesser_writer(options->run_dir, &user, error) == CODE_OK &&
 	    platform_may_use(&user, *path, USE_READ, error) != CODE_OK)
 		return error_set(

@@ -139,21 +139,6 @@ static enum exit_code replace(const struct options *options, struct accepted acc
 	return EXIT_DONE;
 }
 
-/* Detects a 0.9.0 daemon: only its status has a generation without a cluster id. Its successor
- * would neither adopt the roles nor understand the other members, so a pair would fence it. */
-static bool speaks_first_protocol(const struct options *options)
-{
-	struct error error;
-	cJSON *status = NULL;
-
-	(void)ask(options, "status", &status, &error);
-	const cJSON *generation = json_get(status, "generation");
-	const bool is_old = generation != NULL && !cJSON_HasObjectItem(generation, "cluster_id");
-
-	cJSON_Delete(status);
-	return is_old;
-}
-
 /* Prints all objections, because --force overrides them together. The unsafe objections come first,
  * and name a remedy of their own; --force is not offered for them. */
 static void print_objections(const struct reload_plan *plan, bool is_forced)
@@ -209,13 +194,6 @@ static enum exit_code open_and_replace(const struct options *options, unsigned o
 	struct host *host = NULL;
 	struct error error;
 
-	if (speaks_first_protocol(options)) {
-		(void)fputs(
-		    "failoverd: reload: the running daemon uses protocol 1, which this version no "
-		    "longer supports: stop the daemon on all members, then start it on all\n",
-		    stderr);
-		return EXIT_REFUSED;
-	}
 	if (option_is_set(options, &keep_config_option) &&
 	    (versions_name(&versions, options->config, &error) != CODE_OK ||
 	     applied_find(options, &versions, &source.config, &error) != CODE_OK))

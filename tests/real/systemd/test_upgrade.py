@@ -45,7 +45,6 @@ def test_the_user_of_the_unit_runs_the_applied_copy_after_an_upgrade_and_a_refus
     worker, text = web.worker("beta"), container.must("cat", file)
     container.must("tee", file, text=text + "\n[nonsense]\n")
     try:
-        container.must("chmod", "600", f"{file}.applied")  # as earlier versions left it
         container.must(PROGRAM, "reload", "--keep-config")
         assert web.worker("beta") not in (0, worker)
         web.systemctl("beta", "restart", UNIT)
