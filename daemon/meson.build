@@ -69,6 +69,7 @@ running_sources = files(
   'main/host.c',
   'main/internal.c',
   'main/options.c',
+  'main/places.c',
   'main/run.c',
   'notify/notice.c',
   'notify/notifier.c',

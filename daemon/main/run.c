@@ -14,6 +14,7 @@
 #include "daemon/main/choice.h"
 #include "daemon/main/commands.h"
 #include "daemon/main/exclusion.h"
+#include "daemon/main/places.h"
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/host_log.h"
 #include "daemon/platform/installation.h"
@@ -303,7 +304,9 @@ static enum exit_code run(const struct options *options)
 
 enum exit_code run_daemon(const struct options *options)
 {
-	enum exit_code result;
+	struct options absolute = *options;
+	struct absolute_places places;
+	struct error error;
 
 	if (option_is_set(options, &join_option) && option_is_set(options, &clusters_option)) {
 		(void)fprintf(
@@ -313,7 +316,10 @@ enum exit_code run_daemon(const struct options *options)
 		    options->state_dir);
 		return EXIT_USAGE;
 	}
-	result = run(options);
+	const enum exit_code result = places_make_absolute(&absolute, &places, &error) == CODE_OK
+	                                  ? run(&absolute)
+	                                  : fail(&error);
+
 	host_log_finish();
 	return result;
 }

@@ -35,6 +35,10 @@ struct installation {
  * an administrator could change the directory or its contents. */
 enum code platform_install_directory(const char *path, struct error *error);
 
+/* Writes the absolute form of a path that is relative to the working directory. */
+enum code platform_absolute_path(const char *path, char absolute[FILE_PATH_BYTES],
+                                 struct error *error);
+
 /* Returns CODE_DENIED if every user could replace this configuration through one of its
  * directories, or if the daemon's account could gain rights by changing it. A path that cannot be
  * examined passes. */

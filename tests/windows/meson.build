@@ -64,6 +64,7 @@ test('readers', python, args: [files('readers.py'), failoverd_exe, actor],
   suite: ['unit', 'release'], is_parallel: false, timeout: 480)
 test('matches', python, args: [files('matches.py'), failoverd_exe],
   suite: ['unit', 'release'], is_parallel: false, timeout: 240)
+test('relative', python, args: [files('relative.py'), failoverd_exe], suite: 'unit', timeout: 120)
 test('share', python, args: [files('share.py'), failoverd_exe],
   suite: 'unit', is_parallel: false, timeout: 240)
 test('accounts', python, args: [files('accounts.py'), failoverd_exe, actor],

@@ -4,6 +4,7 @@
  */
 #include "daemon/platform/installation.h"
 
+#include <errno.h>
 #include <libgen.h>
 #include <limits.h>
 #include <stdio.h>
@@ -173,6 +174,22 @@ enum code platform_check_config_path(const char *path, struct error *error)
 	return code == CODE_OK && realpath(path, copy) != NULL
 	           ? check_upwards(copy, is_separated, error)
 	           : code;
+}
+
+enum code platform_absolute_path(const char *path, char absolute[FILE_PATH_BYTES],
+                                 struct error *error)
+{
+	char directory[PATH_MAX];
+
+	if (getcwd(directory, sizeof directory) == nullptr)
+		return error_set(
+		    error, CODE_SYSTEM,
+		    "%s: cannot find the working directory (%s): give an absolute path", path,
+		    strerror(errno));
+	if (snprintf(absolute, FILE_PATH_BYTES, "%s/%s",
+	             strcmp(directory, "/") != 0 ? directory : "", path) >= FILE_PATH_BYTES)
+		return error_set(error, CODE_TOO_LARGE, "%s: the absolute path is too long", path);
+	return CODE_OK;
 }
 
 enum code platform_set_shutdown_limit(struct span limit, struct error *error)

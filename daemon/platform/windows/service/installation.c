@@ -616,3 +616,19 @@ enum code platform_check_config_path(const char *path, struct error *error)
 	(void)error;
 	return CODE_OK;
 }
+
+enum code platform_absolute_path(const char *path, char absolute[FILE_PATH_BYTES],
+                                 struct error *error)
+{
+	wchar_t given[TEXT_PATH_UNITS], full[TEXT_PATH_UNITS];
+
+	if (!text_to_wide(path, given, TEXT_PATH_UNITS))
+		return error_set(error, CODE_INVALID, "%s: not a valid path", path);
+	const DWORD length = GetFullPathNameW(given, TEXT_PATH_UNITS, full, nullptr);
+
+	if (length == 0)
+		return system_failure(error, GetLastError(), "%s", path);
+	if (length >= TEXT_PATH_UNITS || !text_from_wide(full, absolute, FILE_PATH_BYTES))
+		return error_set(error, CODE_TOO_LARGE, "%s: the absolute path is too long", path);
+	return CODE_OK;
+}
