@@ -54,6 +54,7 @@ tools_sources = import_sources + files(
   'client/settled.c',
   'client/transport.c',
   'client/turns.c',
+  'client/untyped.c',
   'commands.c',
   'config/accept.c',
   'config/applied.c',
@@ -134,13 +135,20 @@ tools_main = files('main.c')
 
 # For each document, the header tools/NAME_types.h: see client/decode.h.
 schemas = {
+  'cluster_check': 'check/cluster_check.schema.json',
+  'facts': '../daemon/status/facts.schema.json',
+  'gathered': 'client/gathered.schema.json',
+  'host_check': 'check/host_check.schema.json',
   'status': '../daemon/status/status.schema.json',
+  'what_if': '../daemon/control/what_if.schema.json',
+  'witnessed': '../daemon/witness/witnessed.schema.json',
 }
 tools_headers = []
 tools_types = []
 foreach name, schema : schemas
   types = custom_target(input: ['client/generate.py', schema],
     output: [name + '_types.h', name + '_types.c'],
+    depend_files: name == 'cluster_check' ? schemas['facts'] : [],
     command: [find_program('python3'), '@INPUT0@', name, '@INPUT1@', '@OUTPUT@'])
   tools_headers += types[0]
   tools_types += types

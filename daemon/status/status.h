@@ -98,7 +98,8 @@ void status_first_finding(const struct status_sources *from, struct instant now,
  * findings about this host. It is far cheaper than the document. */
 uint64_t status_digest(const struct status_sources *from, struct instant now);
 
-/* The "document" of a request that sets status_sources.is_overview. */
+/* The "document" of a request that sets status_sources.is_overview. Of a node that is ready for a
+ * role, it gives only the name. */
 #define STATUS_OVERVIEW "overview"
 
 /* --- parts of it that answers to commands also use */

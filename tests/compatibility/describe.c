@@ -348,11 +348,11 @@ static bool describe_metrics(struct work *work)
 	struct buffer text = {0};
 	if (!read_file(work, work->operands[0]))
 		return false;
-	cJSON *status = cJSON_Parse((char *)work->bytes);
+	struct status *status = status_take(cJSON_Parse((char *)work->bytes));
 	metrics_write(&text, status);
 	printf("%s", text.text);
 	buffer_clear(&text);
-	cJSON_Delete(status);
+	decode_free(status);
 	return true;
 }
 

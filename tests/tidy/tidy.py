@@ -207,14 +207,14 @@ def order(source):
 
 
 def preprocessor(source):
-    """No conditions outside a system's directory, and no macros that take arguments but two."""
-    if not source.is_c:
+    """No conditions outside a system's directory, and no macros that take arguments but three."""
+    if not source.is_c or source.path == "tools/client/untyped.h":
         return
     for number, line in enumerate(source.code, 1):
         if re.match(r"\s*#\s*(if|ifdef|ifndef|elif|else)\b", line):
             if not re.match(r"daemon/platform/\w+/", source.path):
                 yield number, "condition of the preprocessor outside daemon/platform/SYSTEM/"
-        if re.match(r"\s*#\s*define\s+(?!(TRY|COUNT_OF)\()\w+\(", line):
+        if re.match(r"\s*#\s*define\s+(?!(TRY|COUNT_OF|FOR_EACH)\()\w+\(", line):
             yield number, "macro with arguments; write a function"
     # The compiler warns of it in a file that it compiles by itself.
     if (

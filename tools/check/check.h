@@ -9,6 +9,8 @@
 
 #include "daemon/main/options.h"
 #include "tools/check/report.h"
+#include "tools/cluster_check_types.h"
+#include "tools/host_check_types.h"
 
 /* Finds the running daemon. Returns true if the whole command was run again in the sandbox of the
  * daemon's unit instead; *code is then its exit code, or -1. */
@@ -24,5 +26,5 @@ void check_update_daemon(const struct check *check);
 enum exit_code check_timing(const struct options *options, struct span duration);
 
 /* These functions print the result of check_host or of findings_all as an HTML page. */
-void check_host_html(const cJSON *result);
-void check_cluster_html(const cJSON *found);
+void check_host_html(const struct host_check *result);
+void check_cluster_html(const struct cluster_check *found);

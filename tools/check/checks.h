@@ -58,8 +58,8 @@ void check_status(struct check *check);
  * users. */
 void check_as_daemon(struct check *check);
 void check_witness(struct check *check);
-/* The running daemon's status, which the caller deletes; NULL if it does not answer. */
-cJSON *check_ask_status(const struct check *check);
+/* The running daemon's status, which the caller frees; not present if it does not answer. */
+struct status *check_ask_status(const struct check *check);
 /* Returns true if no daemon runs or the daemon reports the resource as down. Returns false if the
  * daemon does not answer. */
 bool check_is_down(const struct check *check, const struct config_resource *resource);

@@ -24,29 +24,23 @@ enum {
 	FREE_WARNS_MIB = 16,
 };
 
-void check_disk_text(const cJSON *member, char out[CHECK_DISK_BYTES])
+void check_disk_text(const struct facts_disk *disk, char out[CHECK_DISK_BYTES])
 {
-	const cJSON *disk = json_get(json_get(member, "document"), "disk");
-	const int used =
-	    snprintf(out, CHECK_DISK_BYTES, "sync %.1f ms, slowest %.1f ms",
-	             json_double(disk, "sync_ms"), json_double(disk, "slowest_sync_ms"));
+	const int used = snprintf(out, CHECK_DISK_BYTES, "sync %.1f ms, slowest %.1f ms",
+	                          disk->sync_ms, disk->slowest_sync_ms);
 
-	if (disk == NULL || used >= CHECK_DISK_BYTES)
+	if (!disk->is_present || used >= CHECK_DISK_BYTES)
 		(void)snprintf(out, CHECK_DISK_BYTES, "unknown");
-	else if (cJSON_IsNumber(json_get(disk, "free_mib")))
-		text_append(out, CHECK_DISK_BYTES, ", %.0f MiB free",
-		            json_double(disk, "free_mib"));
+	else if (disk->free_mib.is_known)
+		text_append(out, CHECK_DISK_BYTES, ", %.0f MiB free", disk->free_mib.value);
 }
 
-const char *check_disk_warning(const cJSON *member)
+const char *check_disk_warning(const struct facts_disk *disk)
 {
-	const cJSON *disk = json_get(json_get(member, "document"), "disk");
-	const cJSON *room = json_get(disk, "free_mib");
-
-	if (cJSON_IsNumber(room) && room->valuedouble < FREE_WARNS_MIB)
+	if (disk->free_mib.is_known && disk->free_mib.value < FREE_WARNS_MIB)
 		return "the state disk is almost full: the journal and the event recording will "
 		       "have gaps";
-	if (json_double(disk, "sync_ms") > SYNC_WARNS_MS)
+	if (disk->sync_ms > SYNC_WARNS_MS)
 		return "the disk of the state directory is slow, which delays operator commands "
 		       "and some votes";
 	return NULL;
@@ -68,9 +62,8 @@ enum {
 /* --- findings */
 
 struct judge {
-	const cJSON *members;
-	const cJSON *self; /* document of the member that was asked */
-	const char *self_name;
+	const struct cluster_check *found;
+	const struct facts *self; /* of the member that was asked */
 	cJSON *problems, *warnings;
 };
 
@@ -95,65 +88,60 @@ static void add(cJSON *list, const char *member, const char *text)
 	                           cJSON_CreateString(member));
 }
 
-static bool differs(const cJSON *document, const struct judge *judge, const char *name)
+static const struct cluster_check_member *member_named(const struct cluster_check *found,
+                                                       const char *name)
 {
-	return strcmp(json_string(document, name, ""), json_string(judge->self, name, "")) != 0;
+	return cluster_check_member_named(&found->members, name);
 }
 
-static void judge_versions(const cJSON *members, enum version_standing standings[MEMBERS_MAX])
+static void judge_versions(const struct cluster_check *found,
+                           enum version_standing standings[MEMBERS_MAX])
 {
 	const char *versions[MEMBERS_MAX] = {NULL};
-	const cJSON *member;
-	unsigned count = 0;
 
-	cJSON_ArrayForEach(member, members)
-	{
-		if (count < MEMBERS_MAX)
-			versions[count++] =
-			    json_string(json_get(member, "document"), "version", "");
-	}
+	for (size_t i = 0; i < found->members.count && i < MEMBERS_MAX; i++)
+		versions[i] = found->members.at[i].document.version;
 	version_judge(versions, standings);
 }
 
-static void judge_sameness(const struct judge *judge, const char *name, const cJSON *document,
+static void judge_sameness(const struct judge *judge, const char *name, const struct facts *facts,
                            enum version_standing standing)
 {
 	char text[SENTENCE_BYTES];
 
-	if (differs(document, judge, "voters")) {
+	if (strcmp(facts->voters, judge->self->voters) != 0) {
 		(void)snprintf(text, sizeof text,
 		               "this member's set of voters differs from that of %s: the two "
 		               "members do not count each other's votes",
-		               judge->self_name);
+		               judge->found->self);
 		add(judge->problems, name, text);
 	}
-	if (differs(document, judge, "config")) {
+	if (strcmp(facts->config, judge->self->config) != 0) {
 		(void)snprintf(text, sizeof text, "the configuration differs from that of %s",
-		               judge->self_name);
+		               judge->found->self);
 		add(judge->warnings, name, text);
 	}
 	if (standing != VERSION_NEAR) {
 		(void)snprintf(text, sizeof text,
 		               "failoverd version %s on this member is too %s for most members: "
 		               "this member gets a role only if no other node can run it",
-		               json_string(document, "version", "?"),
+		               text_or(facts->version, "?"),
 		               standing == VERSION_TOO_OLD ? "old" : "new");
 		add(judge->warnings, name, text);
-	} else if (differs(document, judge, "version")) {
+	} else if (strcmp(facts->version, judge->self->version) != 0) {
 		(void)snprintf(
 		    text, sizeof text,
 		    "the failoverd versions differ: this member runs %s, but %s runs on %s",
-		    json_string(document, "version", "?"), json_string(judge->self, "version", "?"),
-		    judge->self_name);
+		    text_or(facts->version, "?"), text_or(judge->self->version, "?"),
+		    judge->found->self);
 		add(judge->warnings, name, text);
 	}
 }
 
-static void judge_clock(const struct judge *judge, const char *name, const cJSON *member,
-                        const cJSON *document)
+static void judge_clock(const struct judge *judge, const struct cluster_check_member *member)
 {
-	const double ahead = json_double(member, "clock_ahead_us");
-	const double slow = json_double(document, "clock_slow_ppm");
+	const char *name = member->name;
+	const double ahead = member->clock_ahead_us.value, slow = member->document.clock_slow_ppm;
 	char text[SENTENCE_BYTES];
 
 	if (ahead > CLOCK_WARNS_US || ahead < -CLOCK_WARNS_US) {
@@ -161,7 +149,7 @@ static void judge_clock(const struct judge *judge, const char *name, const cJSON
 		               "this member's clock is %.1f s %s that of %s: times in their logs "
 		               "do not match (leases do not depend on the time of day)",
 		               (ahead < 0 ? -ahead : ahead) / 1e6,
-		               ahead < 0 ? "behind" : "ahead of", judge->self_name);
+		               ahead < 0 ? "behind" : "ahead of", judge->found->self);
 		add(judge->warnings, name, text);
 	}
 	if (slow > RATE_WARNS_PPM || slow < -RATE_WARNS_PPM) {
@@ -173,20 +161,30 @@ static void judge_clock(const struct judge *judge, const char *name, const cJSON
 	}
 }
 
-/* Returns how many answering members the document's member should hear on this network, and sets
- * *heard to how many it does hear. */
-static int count_heard(const struct judge *judge, const cJSON *document, int network, int *heard)
+static int count_paths_heard(const struct facts_hear *other)
 {
-	const cJSON *other;
+	const cJSON *path;
+	int heard = 0;
+
+	cJSON_ArrayForEach(path, other->paths)
+	{
+		heard += cJSON_IsTrue(path);
+	}
+	return heard;
+}
+
+/* Returns how many answering members the facts' member should hear on this network, and sets
+ * *heard to how many it does hear. */
+static int count_heard(const struct judge *judge, const struct facts *facts, int network,
+                       int *heard)
+{
 	int all = 0;
 
 	*heard = 0;
-	cJSON_ArrayForEach(other, json_get(document, "hears"))
-	{
-		const cJSON *path = cJSON_GetArrayItem(json_get(other, "paths"), network);
+	FOR_EACH (other, facts->hears) {
+		const cJSON *path = cJSON_GetArrayItem(other->paths, network);
 
-		if (path == NULL ||
-		    !json_is(json_named(judge->members, json_string(other, "member", "?")), "ok"))
+		if (path == NULL || !member_named(judge->found, other->member)->ok)
 			continue;
 		all++;
 		*heard += cJSON_IsTrue(path);
@@ -194,23 +192,22 @@ static int count_heard(const struct judge *judge, const cJSON *document, int net
 	return all;
 }
 
-/* Returns whether the document's member hears none of several other members on this network. That
+/* Returns whether the facts' member hears none of several other members on this network. That
  * is reported once, not for each of the others. */
-static bool is_off(const struct judge *judge, const cJSON *document, int network)
+static bool is_off(const struct judge *judge, const struct facts *facts, int network)
 {
 	int heard;
-	const int all = count_heard(judge, document, network, &heard);
+	const int all = count_heard(judge, facts, network, &heard);
 
 	return all > 1 && heard == 0;
 }
 
-static void judge_network(const struct judge *judge, const char *name, const cJSON *document,
+static void judge_network(const struct judge *judge, const char *name, const struct facts *facts,
                           int network)
 {
-	const cJSON *other;
 	char text[SENTENCE_BYTES];
 
-	if (is_off(judge, document, network)) {
+	if (is_off(judge, facts, network)) {
 		(void)snprintf(
 		    text, sizeof text,
 		    "this member receives no heartbeats from any other member on network %d",
@@ -218,14 +215,13 @@ static void judge_network(const struct judge *judge, const char *name, const cJS
 		add(judge->warnings, name, text);
 		return;
 	}
-	cJSON_ArrayForEach(other, json_get(document, "hears"))
-	{
-		const char *whom = json_string(other, "member", "?");
-		const cJSON *member = json_named(judge->members, whom);
-		const cJSON *path = cJSON_GetArrayItem(json_get(other, "paths"), network);
+	FOR_EACH (other, facts->hears) {
+		const char *whom = other->member;
+		const struct cluster_check_member *member = member_named(judge->found, whom);
+		const cJSON *path = cJSON_GetArrayItem(other->paths, network);
 
-		if (path == NULL || cJSON_IsTrue(path) || !json_is(member, "ok") ||
-		    is_off(judge, json_get(member, "document"), network))
+		if (path == NULL || cJSON_IsTrue(path) || !member->ok ||
+		    is_off(judge, &member->document, network))
 			continue;
 		(void)snprintf(text, sizeof text,
 		               "this member receives no heartbeats from %s on network %d", whom,
@@ -235,169 +231,139 @@ static void judge_network(const struct judge *judge, const char *name, const cJS
 }
 
 /* Reports each answering member that the member `name` does not hear. */
-static void judge_reachability(const struct judge *judge, const char *name, const cJSON *document)
+static void judge_reachability(const struct judge *judge, const char *name,
+                               const struct facts *facts)
 {
-	const cJSON *other, *path;
-
-	cJSON_ArrayForEach(other, json_get(document, "hears"))
-	{
-		const char *whom = json_string(other, "member", "?");
+	FOR_EACH (other, facts->hears) {
 		char text[SENTENCE_BYTES];
-		int heard = 0;
 
-		cJSON_ArrayForEach(path, json_get(other, "paths")) heard += cJSON_IsTrue(path);
-		if (heard > 0 || !json_is(json_named(judge->members, whom), "ok"))
+		if (count_paths_heard(other) > 0 || !member_named(judge->found, other->member)->ok)
 			continue;
 		(void)snprintf(text, sizeof text,
-		               "this member receives no heartbeats from %s on any network", whom);
+		               "this member receives no heartbeats from %s on any network",
+		               other->member);
 		add(judge->problems, name, text);
 	}
 	for (int network = 0; network < PATHS_MAX; network++)
-		judge_network(judge, name, document, network);
+		judge_network(judge, name, facts, network);
 }
 
-static void judge_check(const struct judge *judge, const char *name, const cJSON *document)
+static void judge_check(const struct judge *judge, const char *name,
+                        const struct facts_check *check)
 {
-	const cJSON *check = json_get(document, "check"), *item;
-
-	if (cJSON_IsNull(json_get(check, "ago_ms")))
+	if (check->is_present && !check->ago_ms.is_known)
 		add(judge->warnings, name,
 		    "the host has not been checked yet: run `failoverd check` there");
-	else if (json_double(check, "ago_ms") > CHECK_WARNS_MS)
+	else if (check->ago_ms.value > CHECK_WARNS_MS)
 		add(judge->warnings, name,
 		    "the host's check results are not current: run `failoverd check` there");
-	cJSON_ArrayForEach(item, json_get(check, "missing"))
-	{
-		if (cJSON_IsString(item))
-			add(judge->problems, name, cJSON_GetStringValue(item));
-	}
-	cJSON_ArrayForEach(item, json_get(check, "warnings"))
-	{
-		if (cJSON_IsString(item))
-			add(judge->warnings, name, cJSON_GetStringValue(item));
-	}
+	FOR_EACH (text, check->missing)
+		add(judge->problems, name, *text);
+	FOR_EACH (text, check->warnings)
+		add(judge->warnings, name, *text);
 }
 
-static void judge_disk(const struct judge *judge, const char *name, const cJSON *member)
+static void judge_member(const struct judge *judge, const struct cluster_check_member *member,
+                         enum version_standing standing)
 {
-	const char *warning = check_disk_warning(member);
+	const struct facts *facts = &member->document;
+	const char *disk = check_disk_warning(&facts->disk);
 
-	if (warning != NULL)
-		add(judge->warnings, name, warning);
-}
-
-/* Lists a member's trouble with the witness under problems, not warnings: it is as bad as a silent
- * member. */
-static void judge_witness(const struct judge *judge, const char *name, const cJSON *document)
-{
-	const cJSON *item;
-
-	cJSON_ArrayForEach(item, json_get(document, "witness_problems"))
-	{
-		if (cJSON_IsString(item))
-			add(judge->problems, name, cJSON_GetStringValue(item));
+	if (!member->ok) {
+		add(judge->problems, member->name, text_or(member->error, "no answer"));
+		return;
 	}
+	judge_sameness(judge, member->name, facts, standing);
+	judge_clock(judge, member);
+	judge_reachability(judge, member->name, facts);
+	/* Trouble with the witness is as bad as a silent member. */
+	FOR_EACH (text, facts->witness_problems)
+		add(judge->problems, member->name, *text);
+	if (disk != NULL)
+		add(judge->warnings, member->name, disk);
+	judge_check(judge, member->name, &facts->check);
 }
 
-void findings_all(cJSON *found)
+void findings_all(cJSON *document)
 {
-	struct judge judge = {.members = json_get(found, "members"),
-	                      .self_name = json_string(found, "self", "?"),
-	                      .problems = cJSON_AddArrayToObject(found, "problems"),
-	                      .warnings = cJSON_AddArrayToObject(found, "warnings")};
+	[[gnu::cleanup(cleanup_cluster_check)]] struct cluster_check *found =
+	    cluster_check_read(document);
+	struct judge judge = {.found = found, .self = check_own_facts(found)};
 	enum version_standing standings[MEMBERS_MAX];
-	const cJSON *member;
-	unsigned count = 0;
 
-	judge_versions(judge.members, standings);
-	judge.self = json_get(json_named(judge.members, judge.self_name), "document");
-	cJSON_ArrayForEach(member, judge.members)
-	{
-		const char *name = json_string(member, "name", "?");
-		const cJSON *document = json_get(member, "document");
-		const enum version_standing standing =
-		    count < MEMBERS_MAX ? standings[count++] : VERSION_NEAR;
-
-		if (!json_is(member, "ok")) {
-			add(judge.problems, name, json_string(member, "error", "no answer"));
-			continue;
-		}
-		judge_sameness(&judge, name, document, standing);
-		judge_clock(&judge, name, member, document);
-		judge_reachability(&judge, name, document);
-		judge_witness(&judge, name, document);
-		judge_disk(&judge, name, member);
-		judge_check(&judge, name, document);
-	}
+	judge.problems = cJSON_AddArrayToObject(document, "problems");
+	judge.warnings = cJSON_AddArrayToObject(document, "warnings");
+	judge_versions(found, standings);
+	for (size_t i = 0; i < found->members.count; i++)
+		judge_member(&judge, &found->members.at[i],
+		             i < MEMBERS_MAX ? standings[i] : VERSION_NEAR);
 }
 
 /* --- the table of members */
 
 enum { MILLION = 1000000 };
 
-const cJSON *check_own_document(const cJSON *found)
+const struct facts *check_own_facts(const struct cluster_check *found)
 {
-	return json_get(json_named(json_get(found, "members"), json_string(found, "self", "?")),
-	                "document");
+	return &member_named(found, found->self)->document;
 }
 
-double check_takeover_ms(const cJSON *found, const cJSON *role)
+double check_takeover_ms(const struct cluster_check *found, const struct facts_role *role)
 {
-	const cJSON *member;
-	double longest = json_double(role, "takeover_ms"), longest_gated = 0;
+	double longest = role->takeover_ms, longest_gated = 0;
 	bool is_gated = true;
 
-	cJSON_ArrayForEach(member, json_get(found, "members"))
-	{
-		const cJSON *theirs = json_named(json_get(json_get(member, "document"), "roles"),
-		                                 json_string(role, "name", "?"));
-		const cJSON *gated = json_get(theirs, "gated_takeover_ms");
+	FOR_EACH (member, found->members) {
+		const struct facts_role *theirs =
+		    facts_role_named(&member->document.roles, role->name);
 
-		is_gated = is_gated && cJSON_IsNumber(gated);
-		if (is_gated && cJSON_GetNumberValue(gated) > longest_gated)
-			longest_gated = cJSON_GetNumberValue(gated);
-		if (json_double(theirs, "takeover_ms") > longest)
-			longest = json_double(theirs, "takeover_ms");
+		is_gated = is_gated && theirs->gated_takeover_ms.is_known;
+		if (theirs->gated_takeover_ms.value > longest_gated)
+			longest_gated = theirs->gated_takeover_ms.value;
+		if (theirs->takeover_ms > longest)
+			longest = theirs->takeover_ms;
 	}
 	return is_gated ? longest_gated : longest;
 }
 
-bool check_config_differs(const cJSON *found, const cJSON *member)
+int check_count_answers(const struct cluster_check *found)
 {
-	const char *ours = json_string(check_own_document(found), "config", "");
+	int answers = 0;
 
-	return json_is(member, "ok") &&
-	       strcmp(json_string(json_get(member, "document"), "config", ""), ours) != 0;
+	FOR_EACH (member, found->members)
+		answers += member->ok;
+	return answers;
 }
 
-void check_members_text(const cJSON *found, const cJSON *finding, char *out, size_t size)
+bool check_config_differs(const struct cluster_check *found,
+                          const struct cluster_check_member *member)
 {
-	const int all = cJSON_GetArraySize(json_get(found, "members"));
-	const cJSON *names = json_get(finding, "members"), *name;
+	return member->ok && strcmp(member->document.config, check_own_facts(found)->config) != 0;
+}
 
+void check_members_text(const struct cluster_check *found,
+                        const struct cluster_check_finding *finding, char *out, size_t size)
+{
 	out[0] = '\0';
-	if (all > 1 && cJSON_GetArraySize(names) == all) {
+	if (found->members.count > 1 && finding->members.count == found->members.count) {
 		(void)snprintf(out, size, "every member");
 		return;
 	}
-	cJSON_ArrayForEach(name, names)
-	{
-		text_append_item(out, size, ", ", cJSON_GetStringValue(name));
-	}
+	FOR_EACH (name, finding->members)
+		text_append_item(out, size, ", ", *name);
 }
 
-static void version_text(const cJSON *found, const cJSON *member, char out[VIEW_CELL_BYTES])
+static void version_text(const struct cluster_check *, const struct cluster_check_member *member,
+                         char out[VIEW_CELL_BYTES])
 {
-	(void)found;
-	(void)snprintf(out, VIEW_CELL_BYTES, "%s",
-	               json_string(json_get(member, "document"), "version", "?"));
+	(void)snprintf(out, VIEW_CELL_BYTES, "%s", text_or(member->document.version, "?"));
 }
 
-static void clock_text(const cJSON *found, const cJSON *member, char out[VIEW_CELL_BYTES])
+static void clock_text(const struct cluster_check *, const struct cluster_check_member *member,
+                       char out[VIEW_CELL_BYTES])
 {
-	const double ahead = json_double(member, "clock_ahead_us");
+	const double ahead = member->clock_ahead_us.value;
 
-	(void)found;
 	if (ahead >= MILLION || ahead <= -MILLION)
 		(void)snprintf(out, VIEW_CELL_BYTES, "%+.1f s", ahead / MILLION);
 	else
@@ -406,55 +372,47 @@ static void clock_text(const cJSON *found, const cJSON *member, char out[VIEW_CE
 
 /* Formats how many heartbeat paths from the other members work: "5/6" means that heartbeats arrive
  * on 5 of 6 paths. */
-static void hears_text(const cJSON *found, const cJSON *member, char out[VIEW_CELL_BYTES])
+static void hears_text(const struct cluster_check *, const struct cluster_check_member *member,
+                       char out[VIEW_CELL_BYTES])
 {
-	const cJSON *other, *path;
 	int heard = 0, all = 0;
 
-	(void)found;
-	cJSON_ArrayForEach(other, json_get(json_get(member, "document"), "hears"))
-	{
-		all += cJSON_GetArraySize(json_get(other, "paths"));
-		cJSON_ArrayForEach(path, json_get(other, "paths")) heard += cJSON_IsTrue(path);
+	FOR_EACH (other, member->document.hears) {
+		all += cJSON_GetArraySize(other->paths);
+		heard += count_paths_heard(other);
 	}
 	(void)snprintf(out, VIEW_CELL_BYTES, "%d/%d", heard, all);
 }
 
-static void config_text(const cJSON *found, const cJSON *member, char out[VIEW_CELL_BYTES])
+static void config_text(const struct cluster_check *found,
+                        const struct cluster_check_member *member, char out[VIEW_CELL_BYTES])
 {
 	(void)snprintf(out, VIEW_CELL_BYTES, "%s",
-	               check_config_differs(found, member)                         ? "differs"
-	               : json_is(json_get(member, "document"), "lacks_digest_key") ? "unknown"
-	                                                                           : "same");
+	               check_config_differs(found, member) ? "differs"
+	               : member->document.lacks_digest_key ? "unknown"
+	                                                   : "same");
 }
 
-static void check_text(const cJSON *found, const cJSON *member, char out[VIEW_CELL_BYTES])
+static void check_text(const struct cluster_check *, const struct cluster_check_member *member,
+                       char out[VIEW_CELL_BYTES])
 {
-	const cJSON *check = json_get(json_get(member, "document"), "check");
-	const int missing = cJSON_GetArraySize(json_get(check, "missing"));
-	const int warnings = cJSON_GetArraySize(json_get(check, "warnings"));
+	const struct facts_check *check = &member->document.check;
 
-	(void)found;
-	if (missing > 0)
-		(void)snprintf(out, VIEW_CELL_BYTES, "%d lack", missing);
-	else if (warnings > 0)
-		(void)snprintf(out, VIEW_CELL_BYTES, "%d warn", warnings);
+	if (check->missing.count > 0)
+		(void)snprintf(out, VIEW_CELL_BYTES, "%d lack", (int)check->missing.count);
+	else if (check->warnings.count > 0)
+		(void)snprintf(out, VIEW_CELL_BYTES, "%d warn", (int)check->warnings.count);
 	else
 		(void)snprintf(out, VIEW_CELL_BYTES, "%s",
-		               cJSON_IsNumber(json_get(check, "ago_ms")) ? "ok" : "not yet");
+		               check->ago_ms.is_known ? "ok" : "not yet");
 }
 
-static void layers_text(const cJSON *found, const cJSON *member, char out[VIEW_CELL_BYTES])
+static void layers_text(const struct cluster_check *, const struct cluster_check_member *member,
+                        char out[VIEW_CELL_BYTES])
 {
-	const cJSON *layer;
-
-	(void)found;
 	out[0] = '\0';
-	cJSON_ArrayForEach(layer, json_get(json_get(member, "document"), "layers"))
-	{
-		if (cJSON_IsString(layer))
-			text_append_item(out, VIEW_CELL_BYTES, " ", cJSON_GetStringValue(layer));
-	}
+	FOR_EACH (layer, member->document.layers)
+		text_append_item(out, VIEW_CELL_BYTES, " ", *layer);
 }
 
 const struct check_column check_columns[CHECK_COLUMNS] = {

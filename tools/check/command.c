@@ -56,75 +56,70 @@ static struct span share_of(struct instant end, int questions)
 }
 
 /* Adds "differences" to each member whose configuration differs from this host's. */
-static void add_differences(const struct options *options, cJSON *found, struct span limit)
+static void add_differences(const struct options *options, cJSON *document, struct span limit)
 {
 	char names[MEMBERS_MAX * NAME_BYTES] = "";
 	const struct gather_question question = {"check", "config", names, limit};
-	cJSON *configs = NULL, *member;
+	[[gnu::cleanup(cleanup_cluster_check)]] struct cluster_check *found =
+	    cluster_check_read(document);
+	[[gnu::cleanup(cleanup_gathered)]] struct gathered *configs = nullptr;
 
-	cJSON_ArrayForEach(member, json_get(found, "members"))
-	{
+	FOR_EACH (member, found->members)
 		if (check_config_differs(found, member))
-			text_append_item(names, sizeof names, ",",
-			                 json_string(member, "name", "?"));
-	}
+			text_append_item(names, sizeof names, ",", member->name);
 	if (names[0] == '\0' || gather(options, &question, &configs) != EXIT_DONE)
 		return;
-	cJSON_ArrayForEach(member, json_get(found, "members"))
-	{
-		const cJSON *theirs = json_get(
-		    json_named(json_get(configs, "members"), json_string(member, "name", "?")),
-		    "document");
+	const cJSON *ours = gathered_member_named(&configs->members, configs->self)->document;
+	cJSON *members = cJSON_GetObjectItemCaseSensitive(document, "members");
+
+	for (size_t i = 0; i < found->members.count; i++) {
+		const struct cluster_check_member *member = &found->members.at[i];
+		const cJSON *theirs =
+		    gathered_member_named(&configs->members, member->name)->document;
 
 		if (check_config_differs(found, member) && theirs != NULL)
-			(void)cJSON_AddItemToObject(
-			    member, "differences",
-			    config_diff(check_own_document(configs), theirs));
+			(void)cJSON_AddItemToObject(cJSON_GetArrayItem(members, (int)i),
+			                            "differences", config_diff(ours, theirs));
 	}
-	cJSON_Delete(configs);
 }
 
 /* --- --all as text: findings first, then a row for each member */
 
-static void print_findings(const cJSON *found, const char *list, char mark,
+static void print_findings(const struct cluster_check *found,
+                           struct cluster_check_finding_list items, char mark,
                            enum paint_colour colour, const struct paint *paint)
 {
-	const cJSON *item;
-
-	cJSON_ArrayForEach(item, json_get(found, list))
-	{
+	FOR_EACH (item, items) {
 		char names[TEXT_BYTES / 2], text[TEXT_BYTES];
 
 		check_members_text(found, item, names, sizeof names);
-		(void)snprintf(text, sizeof text, "%s: %s", names, json_string(item, "text", "?"));
+		(void)snprintf(text, sizeof text, "%s: %s", names, item->text);
 		paint_sentence(paint, colour, mark, text);
 	}
 }
 
-static void print_differences(const cJSON *found, const struct paint *paint)
+static void print_differences(const struct cluster_check *found, const struct paint *paint)
 {
-	const cJSON *member;
-
-	cJSON_ArrayForEach(member, json_get(found, "members"))
-	{
-		const cJSON *lines = json_get(member, "differences");
+	FOR_EACH (member, found->members) {
+		const cJSON *lines = json_get(member->json, "differences");
 
 		if (lines == NULL)
 			continue;
 		(void)printf("\n"
 		             "Configuration differences: - is on %s, + is on %s\n",
-		             json_string(found, "self", "?"), json_string(member, "name", "?"));
+		             found->self, member->name);
 		config_diff_print(lines, paint);
 	}
 }
 
-static void print_member(const cJSON *found, const cJSON *member, const struct paint *paint)
+static void print_member(const struct cluster_check *found,
+                         const struct cluster_check_member *member, const struct paint *paint)
 {
 	int used = NAME_WIDTH + 1;
 	char cell[VIEW_CELL_BYTES];
 
-	paint_cell(paint, PAINT_PLAIN, json_string(member, "name", "?"), NAME_WIDTH);
-	if (!json_is(member, "ok")) {
+	paint_cell(paint, PAINT_PLAIN, member->name, NAME_WIDTH);
+	if (!member->ok) {
 		paint_rest(paint, PAINT_BAD, "no answer", used);
 		return;
 	}
@@ -141,9 +136,8 @@ static void print_member(const cJSON *found, const cJSON *member, const struct p
 	}
 }
 
-static void print_table(const cJSON *found, const struct paint *paint)
+static void print_table(const struct cluster_check *found, const struct paint *paint)
 {
-	const cJSON *member;
 	int used = NAME_WIDTH + 1;
 
 	(void)printf("\n");
@@ -153,55 +147,48 @@ static void print_table(const cJSON *found, const struct paint *paint)
 		used += check_columns[i].width + 1;
 	}
 	paint_rest(paint, PAINT_HEAD, check_columns[CHECK_COLUMNS - 1].title, used);
-	cJSON_ArrayForEach(member, json_get(found, "members")) print_member(found, member, paint);
+	FOR_EACH (member, found->members)
+		print_member(found, member, paint);
 }
 
 /* Lists the state disks separately, because the 80-column member table has no room for them. */
-static void print_disks(const cJSON *members)
+static void print_disks(const struct cluster_check *found)
 {
-	const cJSON *member;
 	char text[CHECK_DISK_BYTES];
 
 	(void)printf("\nState disks:\n");
-	cJSON_ArrayForEach(member, members)
-	{
-		check_disk_text(member, text);
-		(void)printf("  %-*s %s\n", NAME_WIDTH - 2, json_string(member, "name", "?"), text);
+	FOR_EACH (member, found->members) {
+		check_disk_text(&member->document.disk, text);
+		(void)printf("  %-*s %s\n", NAME_WIDTH - 2, member->name, text);
 	}
 }
 
-static void print_roles(const cJSON *found)
+static void print_roles(const struct cluster_check *found)
 {
-	const cJSON *roles = json_get(check_own_document(found), "roles"), *role;
+	const struct facts_role_list roles = check_own_facts(found)->roles;
 
-	if (cJSON_GetArraySize(roles) > 0)
+	if (roles.count > 0)
 		(void)printf("\nAt worst, a role whose owner fails starts elsewhere after:\n");
-	cJSON_ArrayForEach(role, roles)
-	{
-		(void)printf(
-		    "  %-*s %.3f s, and its resources take at most %.0f s to start%s\n",
-		    NAME_WIDTH - 2, json_string(role, "name", "?"),
-		    check_takeover_ms(found, role) / 1000, json_double(role, "start_ms") / 1000,
-		    json_is(role, "may_start_longer") ? ", or as long as their service units allow"
-						      : "");
+	FOR_EACH (role, roles) {
+		(void)printf("  %-*s %.3f s, and its resources take at most %.0f s to start%s\n",
+		             NAME_WIDTH - 2, role->name, check_takeover_ms(found, role) / 1000,
+		             role->start_ms / 1000,
+		             role->may_start_longer ? ", or as long as their service units allow"
+		                                    : "");
 	}
 }
 
-static void print(const cJSON *found)
+static void print(const struct cluster_check *found)
 {
 	const struct paint paint = paint_stdout();
-	const cJSON *members = json_get(found, "members"), *member;
-	int answers = 0;
 
-	cJSON_ArrayForEach(member, members) answers += json_is(member, "ok");
-	(void)printf("cluster %s, asked by %s: %d of %d members answered\n",
-	             json_string(found, "cluster", "?"), json_string(found, "self", "?"), answers,
-	             cJSON_GetArraySize(members));
-	print_findings(found, "problems", '!', PAINT_BAD, &paint);
-	print_findings(found, "warnings", '-', PAINT_PLAIN, &paint);
+	(void)printf("cluster %s, asked by %s: %d of %d members answered\n", found->cluster,
+	             found->self, check_count_answers(found), (int)found->members.count);
+	print_findings(found, found->problems, '!', PAINT_BAD, &paint);
+	print_findings(found, found->warnings, '-', PAINT_PLAIN, &paint);
 	print_differences(found, &paint);
 	print_table(found, &paint);
-	print_disks(members);
+	print_disks(found);
 	print_roles(found);
 }
 
@@ -216,36 +203,38 @@ static void print_json(const cJSON *result)
 static enum exit_code check_all(const struct options *options, enum check_format format)
 {
 	const struct instant end = instant_plus(platform_now(), span_ms(LIMIT_MS));
-	cJSON *found = NULL;
+	[[gnu::cleanup(cleanup_gathered)]] struct gathered *facts = nullptr;
 	struct error error;
 
 	if (gather_refresh(options->run_dir, NULL, span_ms(REFRESH_MS), &error) != CODE_OK)
 		return client_failed("check", &error);
 	const struct gather_question question = {"check", "facts", NULL, share_of(end, 2)};
-	enum exit_code result = gather(options, &question, &found);
+	const enum exit_code result = gather(options, &question, &facts);
 
 	if (result != EXIT_DONE)
 		return result;
-	findings_all(found);
-	add_differences(options, found, share_of(end, 1));
+	cJSON *document = cJSON_Duplicate(facts->json, true);
+
+	findings_all(document);
+	add_differences(options, document, share_of(end, 1));
+	[[gnu::cleanup(cleanup_cluster_check)]] struct cluster_check *found =
+	    cluster_check_take(document);
+
 	if (format == CHECK_HTML)
 		check_cluster_html(found);
 	else if (format == CHECK_JSON)
-		print_json(found);
+		print_json(found->json);
 	else
 		print(found);
-	if (cJSON_GetArraySize(json_get(found, "problems")) > 0)
-		result = EXIT_REFUSED;
-	cJSON_Delete(found);
-	return result;
+	return found->problems.count > 0 ? EXIT_REFUSED : EXIT_DONE;
 }
 
-static bool would_refuse_reload(const struct check *check, const cJSON *status,
+static bool would_refuse_reload(const struct check *check, const struct status *status,
                                 char why[CHECK_TEXT_BYTES])
 {
 	struct config *config = config_for_daemon(check->options, check->config->setup.self);
 	const struct edit_verdict verdict =
-	    judge_edit(check->options, config != NULL ? config : check->config, status,
+	    judge_edit(check->options, config != NULL ? config : check->config, status->json,
 	               EDIT_OF_MEMBER & ~EDIT_NO_PROGRAM, NULL);
 
 	free(config);
@@ -282,14 +271,15 @@ static cJSON *report_files(struct check *check, const struct host *host)
 	return result;
 }
 
-/* Prints `found` as HTML or JSON and deletes it. The text format was printed as the checks ran. */
-static void print_document(cJSON *found, enum check_format format)
+/* Prints the document as HTML or JSON and deletes it. Text was printed as the checks ran. */
+static void print_document(cJSON *document, enum check_format format)
 {
+	[[gnu::cleanup(cleanup_host_check)]] struct host_check *found = host_check_take(document);
+
 	if (format == CHECK_HTML)
 		check_host_html(found);
 	else if (format == CHECK_JSON)
-		print_json(found);
-	cJSON_Delete(found);
+		print_json(found->json);
 }
 
 static enum exit_code check_here(const struct options *options, enum check_format format)

@@ -105,32 +105,34 @@ static enum code probe_watchdog(const struct config *config, bool daemon_runs, s
 	return code;
 }
 
+static void report_fallback(struct check *check, enum fallback_layer layer, bool has_failed,
+                            const char *state, const char *detail)
+{
+	(has_failed ? check_warning : check_ok)(check, fallback_name(layer), "%s: %s", state,
+	                                        text_or(detail, "?"));
+}
+
 /* Reports the fallback layers from the daemon's status: only a running daemon knows which of them
  * work on this host. */
 static void check_fallback(struct check *check)
 {
-	cJSON *status = check_ask_status(check);
-	const cJSON *role, *found = NULL;
+	[[gnu::cleanup(cleanup_status)]] struct status *status = check_ask_status(check);
+	const struct status_role_kernel_fallback *found = nullptr;
 
-	cJSON_ArrayForEach(role, json_get(status, "roles"))
-	{
-		if (found == NULL)
-			found = json_get(json_get(role, "kernel"), "fallback");
-	}
-	for (enum fallback_layer layer = 0; layer < FALLBACK_LAYERS; layer++) {
-		const char *name = fallback_name(layer);
-		const cJSON *one = json_get(found, name);
-
-		if (one == NULL)
+	FOR_EACH (role, status->roles)
+		if (found == nullptr && role->kernel.fallback.is_present)
+			found = &role->kernel.fallback;
+	if (found == nullptr) {
+		for (enum fallback_layer layer = 0; layer < FALLBACK_LAYERS; layer++)
 			check_unknown(
-			    check, name,
+			    check, fallback_name(layer),
 			    "only a running daemon can tell whether this protection works here");
-		else
-			(json_is(one, "failed") ? check_warning : check_ok)(
-			    check, name, "%s: %s", json_string(one, "state", "?"),
-			    json_string(one, "detail", "?"));
+		return;
 	}
-	cJSON_Delete(status);
+	report_fallback(check, FALLBACK_FILTER, found->filter.failed, found->filter.state,
+	                found->filter.detail);
+	report_fallback(check, FALLBACK_LIFETIME, found->lifetime.failed, found->lifetime.state,
+	                found->lifetime.detail);
 }
 
 /* Reports each self-fencing layer. An unavailable layer is MISSING if the configuration requires
@@ -200,13 +202,10 @@ static enum code find_agent(const struct config_fence *fence, enum fence_purpose
 
 static bool fencing_fails(const struct check *check, uint8_t member)
 {
-	cJSON *status = check_ask_status(check);
-	const cJSON *node =
-	    json_named(json_get(status, "members"), check->config->setup.members[member].name);
-	const bool fails = json_is(json_get(node, "fencing"), "failing");
+	[[gnu::cleanup(cleanup_status)]] struct status *status = check_ask_status(check);
+	const char *name = check->config->setup.members[member].name;
 
-	cJSON_Delete(status);
-	return fails;
+	return status_member_named(&status->members, name)->fencing.failing;
 }
 
 /* Checks the fence agents of each node whose roles this node may take over. A failing agent is only

@@ -55,46 +55,43 @@ static void print_element(const char *tag, const char *text)
 	(void)printf("</%.*s>\n", (int)strcspn(tag, " "), tag);
 }
 
-static void print_head(const cJSON *result, const char *summary)
+static void print_head(const char *cluster, const char *self, const char *summary)
 {
 	char when[UTC_BYTES], text[NAMES_BYTES];
 
 	utc_format(wall_clock_s() * 1000, when);
-	(void)snprintf(text, sizeof text, "Cluster %s", json_string(result, "cluster", "?"));
+	(void)snprintf(text, sizeof text, "Cluster %s", text_or(cluster, "?"));
 	(void)fputs(HEAD, stdout);
 	print_text(text);
 	(void)printf("</title>\n</head>\n<body>\n");
 	print_element("h1", text);
-	(void)snprintf(text, sizeof text, "%s %s at %s.", summary, json_string(result, "self", "?"),
-	               when);
+	(void)snprintf(text, sizeof text, "%s %s at %s.", summary, text_or(self, "?"), when);
 	print_element("p", text);
 }
 
-static void print_findings(const cJSON *found, const char *list, const char *title,
+static void print_findings(const struct cluster_check *found,
+                           struct cluster_check_finding_list items, const char *title,
                            const char *start)
 {
-	const cJSON *items = json_get(found, list), *item;
 	char names[NAMES_BYTES];
 
-	if (cJSON_GetArraySize(items) == 0)
+	if (items.count == 0)
 		return;
 	print_element("h2", title);
 	(void)printf("<ul>\n");
-	cJSON_ArrayForEach(item, items)
-	{
+	FOR_EACH (item, items) {
 		check_members_text(found, item, names, sizeof names);
 		(void)printf("<li>%s", start);
 		print_text(names);
 		(void)printf("</b>: ");
-		print_text(json_string(item, "text", "?"));
+		print_text(item->text);
 		(void)printf("</li>\n");
 	}
 	(void)printf("</ul>\n");
 }
 
-static void print_members(const cJSON *found)
+static void print_members(const struct cluster_check *found)
 {
-	const cJSON *member;
 	char cell[VIEW_CELL_BYTES], disk[CHECK_DISK_BYTES];
 
 	print_element("h2", "Members");
@@ -103,113 +100,98 @@ static void print_members(const cJSON *found)
 		print_element("th", check_columns[i].title);
 	print_element("th", "DISK");
 	(void)printf("</tr>\n");
-	cJSON_ArrayForEach(member, json_get(found, "members"))
-	{
+	FOR_EACH (member, found->members) {
 		(void)printf("<tr>");
-		print_element("th", json_string(member, "name", "?"));
-		for (unsigned i = 0; i < CHECK_COLUMNS && json_is(member, "ok"); i++) {
+		print_element("th", member->name);
+		for (unsigned i = 0; i < CHECK_COLUMNS && member->ok; i++) {
 			check_columns[i].text(found, member, cell);
 			print_element("td", cell);
 		}
-		if (!json_is(member, "ok"))
+		if (!member->ok)
 			(void)printf("<td colspan=\"%d\" class=\"bad\">no answer</td>",
 			             CHECK_COLUMNS);
-		check_disk_text(member, disk);
+		check_disk_text(&member->document.disk, disk);
 		print_element("td", disk);
 		(void)printf("</tr>\n");
 	}
 	(void)printf("</table>\n");
 }
 
-static void print_roles(const cJSON *found)
+static void print_roles(const struct cluster_check *found)
 {
-	const cJSON *roles = json_get(check_own_document(found), "roles"), *role;
+	const struct facts_role_list roles = check_own_facts(found)->roles;
 
-	if (cJSON_GetArraySize(roles) == 0)
+	if (roles.count == 0)
 		return;
 	print_element("h2", "At worst, a role whose owner fails starts elsewhere after");
 	(void)printf("<table>\n<tr><th>ROLE</th><th>TAKEOVER</th><th>START</th></tr>\n");
-	cJSON_ArrayForEach(role, roles)
-	{
+	FOR_EACH (role, roles) {
 		(void)printf("<tr>");
-		print_element("th", json_string(role, "name", "?"));
-		(void)printf(
-		    "<td>%.3f s</td><td>at most %.0f s%s</td></tr>\n",
-		    check_takeover_ms(found, role) / 1000, json_double(role, "start_ms") / 1000,
-		    json_is(role, "may_start_longer") ? ", or as long as its service units allow"
-						      : "");
+		print_element("th", role->name);
+		(void)printf("<td>%.3f s</td><td>at most %.0f s%s</td></tr>\n",
+		             check_takeover_ms(found, role) / 1000, role->start_ms / 1000,
+		             role->may_start_longer ? ", or as long as its service units allow"
+		                                    : "");
 	}
 	(void)printf("</table>\n");
 }
 
-static void print_differences(const cJSON *found)
+static void print_differences(const struct cluster_check *found)
 {
-	const cJSON *member, *line;
 	char title[NAMES_BYTES];
 
-	cJSON_ArrayForEach(member, json_get(found, "members"))
-	{
-		const cJSON *lines = json_get(member, "differences");
-
-		if (lines == NULL)
+	FOR_EACH (member, found->members) {
+		if (member->differences.count == 0)
 			continue;
 		(void)snprintf(title, sizeof title,
-		               "Configuration differences: - is on %s, + is on %s",
-		               json_string(found, "self", "?"), json_string(member, "name", "?"));
+		               "Configuration differences: - is on %s, + is on %s", found->self,
+		               member->name);
 		print_element("h2", title);
 		(void)printf("<pre>");
-		cJSON_ArrayForEach(line, lines)
-		{
-			print_text(cJSON_IsString(line) ? cJSON_GetStringValue(line) : "?");
+		FOR_EACH (line, member->differences) {
+			print_text(*line);
 			(void)printf("\n");
 		}
 		(void)printf("</pre>\n");
 	}
 }
 
-void check_cluster_html(const cJSON *found)
+void check_cluster_html(const struct cluster_check *found)
 {
-	const cJSON *members = json_get(found, "members"), *member;
 	char summary[64];
-	int answers = 0;
 
-	cJSON_ArrayForEach(member, members) answers += json_is(member, "ok");
-	(void)snprintf(summary, sizeof summary, "%d of %d members answered", answers,
-	               cJSON_GetArraySize(members));
-	print_head(found, summary);
-	if (cJSON_GetArraySize(json_get(found, "problems")) == 0)
+	(void)snprintf(summary, sizeof summary, "%d of %d members answered",
+	               check_count_answers(found), (int)found->members.count);
+	print_head(found->cluster, found->self, summary);
+	if (found->problems.count == 0)
 		print_element("p", "No problems were found.");
-	print_findings(found, "problems", "Problems", "<b class=\"bad\">");
-	print_findings(found, "warnings", "Warnings", "<b class=\"warn\">");
+	print_findings(found, found->problems, "Problems", "<b class=\"bad\">");
+	print_findings(found, found->warnings, "Warnings", "<b class=\"warn\">");
 	print_members(found);
 	print_roles(found);
 	print_differences(found);
 	(void)printf("</body>\n</html>\n");
 }
 
-void check_host_html(const cJSON *result)
+void check_host_html(const struct host_check *result)
 {
-	const cJSON *row;
 	char summary[64];
 
 	(void)snprintf(summary, sizeof summary, "Missing: %.0f, warnings: %.0f; checked on",
-	               json_double(result, "missing"), json_double(result, "warnings"));
-	print_head(result, summary);
+	               result->missing, result->warnings);
+	print_head(result->cluster, result->self, summary);
 	(void)printf("<table>\n<tr><th>VERDICT</th><th>SUBJECT</th><th>FINDING</th></tr>\n");
-	cJSON_ArrayForEach(row, json_get(result, "rows"))
-	{
-		const char *verdict = json_string(row, "verdict", "?");
-
+	FOR_EACH (row, result->rows) {
 		(void)printf("<tr>");
-		print_element(strcmp(verdict, "missing") == 0   ? "td class=\"bad\""
-		              : strcmp(verdict, "warning") == 0 ? "td class=\"warn\""
-		                                                : "td",
-		              verdict);
-		print_element("td", json_string(row, "subject", "?"));
-		print_element("td", json_string(row, "text", "?"));
+		print_element(row->verdict == HOST_CHECK_ROW_VERDICT_MISSING   ? "td class=\"bad\""
+		              : row->verdict == HOST_CHECK_ROW_VERDICT_WARNING ? "td class=\"warn\""
+		                                                               : "td",
+		              row->verdict_text);
+		print_element("td", row->subject);
+		print_element("td", row->text);
 		(void)printf("</tr>\n");
 	}
 	(void)printf("</table>\n<p>A failed owner is replaced within %.3f s, plus the time the "
 	             "resources need to start.</p>\n</body>\n</html>\n",
-	             json_double(result, "takeover_ms") / 1000);
+	             result->takeover_ms.value / 1000);
 }

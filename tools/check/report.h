@@ -10,6 +10,7 @@
 #include "config/config.h"
 #include "daemon/main/options.h"
 #include "proto/base/error.h"
+#include "tools/status_types.h"
 
 enum { ROW_BYTES = 2 * NAME_BYTES + 64, CHECK_TEXT_BYTES = 2048 };
 
@@ -20,7 +21,7 @@ struct check {
 	const struct options *options;
 	const char *run_dir;
 	enum check_format format;
-	bool (*would_refuse_reload)(const struct check *check, const cJSON *status,
+	bool (*would_refuse_reload)(const struct check *check, const struct status *status,
 	                            char why[CHECK_TEXT_BYTES]);
 
 	const struct config *config;

@@ -44,25 +44,17 @@ static cJSON *ask_daemon(const struct check *check, const char *action)
 	return status;
 }
 
-cJSON *check_ask_status(const struct check *check)
+struct status *check_ask_status(const struct check *check)
 {
-	return check->guard != 0 ? ask_daemon(check, "status") : NULL;
+	return status_take(check->guard != 0 ? ask_daemon(check, "status") : nullptr);
 }
 
 static bool has_state(const struct check *check, const struct config_resource *resource,
                       const char *state)
 {
-	cJSON *status = check_ask_status(check);
-	const cJSON *item;
-	bool has = false;
+	[[gnu::cleanup(cleanup_status)]] struct status *status = check_ask_status(check);
 
-	cJSON_ArrayForEach(item, json_get(status, "resources"))
-	{
-		if (strcmp(json_string(item, "name", ""), resource->name) == 0)
-			has = strcmp(json_string(item, "state", ""), state) == 0;
-	}
-	cJSON_Delete(status);
-	return has;
+	return strcmp(status_resource_named(&status->resources, resource->name)->state, state) == 0;
 }
 
 bool check_is_down(const struct check *check, const struct config_resource *resource)
@@ -172,11 +164,11 @@ void check_as_daemon(struct check *check)
 	cJSON_Delete(answer);
 }
 
-static void check_reload(struct check *check, const cJSON *status)
+static void check_reload(struct check *check, const struct status *status)
 {
 	char why[CHECK_TEXT_BYTES];
 
-	if (status != NULL && check->would_refuse_reload(check, status, why))
+	if (status->is_present && check->would_refuse_reload(check, status, why))
 		check_warning(check, "reload", "%s", why);
 }
 
@@ -199,20 +191,18 @@ static void check_applied_copy(struct check *check)
 }
 
 /* Warns if this host yields its roles to others because of its version. */
-static void check_version(struct check *check, const cJSON *status)
+static void check_version(struct check *check, const struct status *status)
 {
 	const char *versions[MEMBERS_MAX] = {NULL};
 	enum version_standing standings[MEMBERS_MAX];
-	const cJSON *member;
-	unsigned count = 0, self = 0;
+	size_t self = 0;
 
-	cJSON_ArrayForEach(member, json_get(status, "members"))
-	{
-		if (count == MEMBERS_MAX)
-			break;
-		if (strcmp(json_string(member, "name", ""), json_string(status, "self", "?")) == 0)
-			self = count;
-		versions[count++] = json_string(member, "version", NULL);
+	for (size_t i = 0; i < status->members.count && i < MEMBERS_MAX; i++) {
+		const struct status_member *member = &status->members.at[i];
+
+		if (strcmp(member->name, status->self) == 0)
+			self = i;
+		versions[i] = text_or(member->version, nullptr);
 	}
 	version_judge(versions, standings);
 	if (standings[self] == VERSION_NEAR)
@@ -226,42 +216,36 @@ static void check_version(struct check *check, const cJSON *status)
 
 /* Warns about recent address conflicts. The owner probes every minute, so older conflicts are
  * obsolete. */
-static void check_conflicts(struct check *check, const cJSON *status)
+static void check_conflicts(struct check *check, const struct status *status)
 {
 	enum { RECENT_MS = 90 * 1000 };
-	const cJSON *resource;
 
-	cJSON_ArrayForEach(resource, json_get(status, "resources"))
-	{
-		const cJSON *conflicts = json_get(resource, "conflicts");
-		const char *mac = json_string(conflicts, "station", NULL);
+	FOR_EACH (resource, status->resources) {
+		const char *mac = resource->conflicts.station;
 
-		if (mac == NULL || json_double(conflicts, "ago_ms") > RECENT_MS)
+		if (!text_is_set(mac) || resource->conflicts.ago_ms.value > RECENT_MS)
 			continue;
 		check_warning(check, "address",
 		              "the address of resource %s is not free: another host, with MAC "
 		              "address %s, claims it; remove the address there",
-		              json_string(resource, "name", "?"), mac);
+		              resource->name, mac);
 	}
 }
 
-static void check_strays(struct check *check, const cJSON *status)
+static void check_strays(struct check *check, const struct status *status)
 {
-	const cJSON *resource;
+	FOR_EACH (resource, status->resources) {
+		const char *network = resource->stray_network;
 
-	cJSON_ArrayForEach(resource, json_get(status, "resources"))
-	{
-		const char *stray = json_string(resource, "stray", NULL);
-		const char *network = json_string(resource, "stray_network", NULL);
-
-		if (stray != NULL)
-			check_warning(check, json_string(resource, "name", "?"),
+		if (text_is_set(resource->stray))
+			check_warning(check, resource->name,
 			              "the virtual address is on interface %s of this host, which "
 			              "does not own the role%s%s: it was added by another program "
 			              "or by hand; remove it",
-			              stray,
-			              network != NULL ? " and so reaches no other host in " : "",
-			              network != NULL ? network : "");
+			              resource->stray,
+			              text_is_set(network) ? " and so reaches no other host in "
+			                                   : "",
+			              network);
 	}
 }
 
@@ -284,40 +268,34 @@ static enum code check_libraries(void *context, const char *name, const struct r
 	return CODE_OK;
 }
 
-/* Adds the rows that come from the daemon's status. Reports nothing if the daemon does not answer;
- * another row says that no daemon runs. */
 /* Shows what the replication drivers report about this node's copies, such as a line to add. The
  * periodic check skips this, because `status` has these texts already. */
-static void check_copies(struct check *check, const cJSON *status)
+static void check_copies(struct check *check, const struct status *status)
 {
 	const struct setup *setup = &check->config->setup;
-	const cJSON *role;
 
-	cJSON_ArrayForEach(role, json_get(status, "roles"))
-	{
-		const char *detail =
-		    json_string(copy_on(role, setup->members[setup->self].name), "detail", NULL);
+	FOR_EACH (role, status->roles) {
+		const char *detail = copy_on(role, setup->members[setup->self].name)->detail;
 
-		if (detail != NULL && !check->is_periodic)
-			check_warning(check,
-			              check_name(json_string(role, "name", "?"), "data").text, "%s",
-			              detail);
+		if (text_is_set(detail) && !check->is_periodic)
+			check_warning(check, check_name(role->name, "data").text, "%s", detail);
 	}
 }
 
+/* Adds the rows that come from the daemon's status. Reports nothing if the daemon does not answer;
+ * another row says that no daemon runs. */
 void check_status(struct check *check)
 {
-	cJSON *status = check_ask_status(check);
+	[[gnu::cleanup(cleanup_status)]] struct status *status = check_ask_status(check);
 
 	check_strays(check, status);
 	check_conflicts(check, status);
 	check_copies(check, status);
 	check_reload(check, status);
-	if (status != NULL)
+	if (status->is_present)
 		check_applied_copy(check);
 	check_version(check, status);
 	(void)run_records_read(check->run_dir, check_libraries, check, &(struct error){0});
-	cJSON_Delete(status);
 }
 
 /* --- the passive witness: reads the votes, and has two processes race for a value beside them */
@@ -363,11 +341,10 @@ static bool is_refused(const struct check *check, uint8_t witness,
  * daemon, which alone knows whether the votes were rolled back. */
 static bool has_lost_votes(const struct check *check, uint8_t witness, struct error *text)
 {
-	cJSON *status = check_ask_status(check);
+	[[gnu::cleanup(cleanup_status)]] struct status *status = check_ask_status(check);
 	const char *name = check->config->setup.members[witness].name;
-	const bool has_lost = json_is(json_named(json_get(status, "members"), name), "abstaining");
+	const bool has_lost = status_member_named(&status->members, name)->abstaining;
 
-	cJSON_Delete(status);
 	if (has_lost)
 		(void)error_set(text, CODE_OK,
 		                "no vote: the witness has no stored votes yet, or has lost them; "
@@ -380,23 +357,22 @@ static bool has_lost_votes(const struct check *check, uint8_t witness, struct er
 static void check_access_of_service(struct check *check, uint8_t witness)
 {
 	static const char what[] = "witness access";
-	cJSON *status = check_ask_status(check);
+	[[gnu::cleanup(cleanup_status)]] struct status *status = check_ask_status(check);
 	const char *name = check->config->setup.members[witness].name;
-	const cJSON *state = json_get(json_named(json_get(status, "members"), name), "witness");
-	const char *health = cJSON_GetStringValue(json_get(state, "health"));
+	const struct status_member_witness *store =
+	    &status_member_named(&status->members, name)->witness;
 
-	if (health == NULL)
+	if (!store->is_present)
 		check_unknown(check, what,
 		              "`failoverd witness init %s` tests access to the witness with the "
 		              "service's account",
 		              name);
-	else if (strcmp(health, "good") == 0)
+	else if (store->health == STATUS_MEMBER_WITNESS_HEALTH_GOOD)
 		check_ok(check, what, "the daemon can use witness %s", name);
 	else
 		check_warning(check, what,
 		              "the daemon reports that witness %s is %s: see `failoverd status`",
-		              name, health);
-	cJSON_Delete(status);
+		              name, store->health_text);
 }
 
 static void check_store(struct check *check, uint8_t witness)

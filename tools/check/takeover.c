@@ -77,11 +77,11 @@ static void print_pair_time(const struct setup *setup)
 /* Returns the time that the measured round trips add to a takeover, or 0 if no daemon runs. */
 static struct span measured_distance(const struct check *check)
 {
-	cJSON *status = check->is_periodic ? NULL : check_ask_status(check);
-	const double ms = json_double(json_get(status, "timing"), "distance_ms");
+	if (check->is_periodic)
+		return (struct span){};
+	[[gnu::cleanup(cleanup_status)]] struct status *status = check_ask_status(check);
 
-	cJSON_Delete(status);
-	return (struct span){(int64_t)(ms * 1e6)};
+	return (struct span){(int64_t)(status->timing.distance_ms.value * 1e6)};
 }
 
 /* The bound is lease + release, stretched by the allowed clock drift, plus the election. */

@@ -64,17 +64,16 @@ static unsigned class_of(double ms)
 	return class;
 }
 
-static struct sample sample_of(const cJSON *status)
+static struct sample sample_of(const struct status *status)
 {
-	const cJSON *class, *timing = json_get(status, "timing");
-	const cJSON *renewals = json_get(timing, "renewals");
+	const cJSON *class;
 	struct sample sample = {
-	    .incarnation = json_double(status, "incarnation"),
-	    .heartbeat = {(int64_t)(json_double(timing, "heartbeat_ms") * 1e6)},
-	    .count = (uint64_t)json_double(renewals, "count"),
+	    .incarnation = status->incarnation,
+	    .heartbeat = {(int64_t)(status->timing.heartbeat_ms * 1e6)},
+	    .count = (uint64_t)status->timing.renewals.count,
 	};
 
-	cJSON_ArrayForEach(class, json_get(renewals, "classes"))
+	cJSON_ArrayForEach(class, status->timing.renewals.classes)
 	{
 		const double limit = cJSON_GetArrayItem(class, 0)->valuedouble;
 
@@ -86,13 +85,10 @@ static struct sample sample_of(const cJSON *status)
 
 static enum exit_code fetch_sample(const struct options *options, struct sample *sample)
 {
-	cJSON *status = NULL;
-	enum exit_code result = client_status(options, &status);
+	[[gnu::cleanup(cleanup_status)]] struct status *status = nullptr;
+	const enum exit_code result = client_status(options, &status);
 
-	*sample = (struct sample){0};
-	if (result == EXIT_DONE)
-		*sample = sample_of(status);
-	cJSON_Delete(status);
+	*sample = sample_of(status);
 	return result;
 }
 
@@ -253,8 +249,7 @@ static void print(const struct sample *sample, const struct pauses *pauses, stru
 static void print_disks(const struct options *options)
 {
 	const struct gather_question question = {"check", "facts", NULL, span_ms(FACTS_MS)};
-	cJSON *found = NULL;
-	const cJSON *member;
+	[[gnu::cleanup(cleanup_gathered)]] struct gathered *found = nullptr;
 	struct error error;
 	char text[CHECK_DISK_BYTES];
 
@@ -262,16 +257,15 @@ static void print_disks(const struct options *options)
 		return;
 	(void)printf("\n"
 	             "Sync times of the state disks, since each daemon started:\n");
-	cJSON_ArrayForEach(member, json_get(found, "members"))
-	{
-		const char *warning = check_disk_warning(member);
+	FOR_EACH (member, found->members) {
+		[[gnu::cleanup(cleanup_facts)]] struct facts *facts = facts_read(member->document);
+		const char *warning = check_disk_warning(&facts->disk);
 
-		check_disk_text(member, text);
-		(void)printf("  %s: %s\n", json_string(member, "name", "?"), text);
+		check_disk_text(&facts->disk, text);
+		(void)printf("  %s: %s\n", member->name, text);
 		if (warning != NULL)
 			(void)printf("    warning: %s\n", warning);
 	}
-	cJSON_Delete(found);
 }
 
 static void judge(struct check *check, const struct sample *sample)
@@ -300,9 +294,7 @@ static void judge(struct check *check, const struct sample *sample)
 
 void check_short_lease(struct check *check)
 {
-	struct sample sample = {0};
 	struct error error;
-	cJSON *status;
 
 	if (check->config->setup.timing.lease.ns >= span_ms(REALTIME_SHORT_LEASE_MS).ns)
 		return;
@@ -312,10 +304,9 @@ void check_short_lease(struct check *check)
 		         "sleep states, which delay heartbeats");
 	else
 		check_warning(check, "latency", "%s", error.text);
-	status = check_ask_status(check);
-	if (status != NULL)
-		sample = sample_of(status);
-	cJSON_Delete(status);
+	[[gnu::cleanup(cleanup_status)]] struct status *status = check_ask_status(check);
+	const struct sample sample = sample_of(status);
+
 	judge(check, &sample);
 }
 

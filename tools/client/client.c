@@ -434,7 +434,7 @@ enum exit_code client_fetch(const struct options *options, const struct control_
 	return client_failed(options->command->name, &error);
 }
 
-enum exit_code client_status(const struct options *options, cJSON **status)
+enum exit_code client_status_json(const struct options *options, cJSON **status)
 {
 	const struct control_request request = {.action = "status"};
 	const struct instant until = wait_deadline(options->timeout);
@@ -446,7 +446,7 @@ enum exit_code client_status(const struct options *options, cJSON **status)
 	return result;
 }
 
-enum exit_code client_read_status(const struct options *options, struct status **status)
+enum exit_code(client_status)(const struct options *options, struct status **status)
 {
 	cJSON *document = nullptr;
 	const enum exit_code result = client_status(options, &document);
@@ -502,17 +502,7 @@ enum exit_code client_command(const struct options *options, const char *action,
 
 /* --- watching; a daemon that is silent for three seconds counts as hung */
 
-/* Returns false and sets `error` if the answer is a refusal instead of a status document. */
-static bool is_status(const cJSON *answer, struct error *error)
-{
-	if (json_get(answer, "schema") != NULL)
-		return true;
-	(void)error_set(error, CODE_DENIED, "%s",
-	                json_string(answer, "error", "unexpected response from the daemon"));
-	return false;
-}
-
-enum code watch_status(const char *run_dir, bool (*take)(void *context, cJSON *status),
+enum code watch_status(const char *run_dir, bool (*take)(void *context, struct status *status),
                        void *context, struct error *error)
 {
 	const struct control_request request = {.action = "watch"};
@@ -524,17 +514,21 @@ enum code watch_status(const char *run_dir, bool (*take)(void *context, cJSON *s
 	if (code == CODE_OK)
 		code = client_send(client, &request, error);
 	while (code == CODE_OK) {
-		cJSON *status = NULL;
+		cJSON *answer = nullptr;
 
 		client_extend(client, limit);
-		code = client_receive(client, &status, error);
-		if (code == CODE_OK && is_status(status, error)) {
-			if (!take(context, status))
-				break;
-		} else if (code == CODE_OK) {
-			cJSON_Delete(status);
-			code = error->code;
-		}
+		code = client_receive(client, &answer, error);
+		struct status *status = status_take(answer);
+
+		/* A refusal has no schema. */
+		if (code == CODE_OK && status->schema == 0)
+			code = error_set(
+			    error, CODE_DENIED, "%s",
+			    json_string(answer, "error", "unexpected response from the daemon"));
+		if (code != CODE_OK)
+			decode_free(status);
+		else if (!take(context, status))
+			break;
 	}
 	client_close(client);
 	return code;

@@ -11,6 +11,7 @@
 #include "daemon/main/options.h"
 #include "proto/base/clock.h"
 #include "proto/base/error.h"
+#include "tools/client/untyped.h"
 #include "tools/status_types.h"
 
 struct client;
@@ -52,11 +53,10 @@ enum code client_query(const char *run_dir, struct span limit,
  * prints a message on stderr and returns the exit code for the command. */
 enum exit_code client_fetch(const struct options *options, const struct control_request *request,
                             cJSON **answer);
-/* Fetches the status document, which the caller frees; prints a message on failure. If the daemon
- * has just started, waits until it has heard the other members. */
-enum exit_code client_status(const struct options *options, cJSON **status);
-/* As client_status. Sets *status on failure too; free it with cleanup_status. */
-enum exit_code client_read_status(const struct options *options, struct status **status);
+/* Fetches the status; prints a message on failure. If the daemon has just started, waits until it
+ * has heard the other members. Sets *status on failure too; free it with cleanup_status. */
+enum exit_code(client_status)(const struct options *options, struct status **status);
+#define client_read_status client_status
 /* Waits, silently and for at most options->timeout, while the guard lives but no worker answers,
  * as in a reload. */
 void client_await_worker(const struct options *options);
@@ -89,5 +89,5 @@ enum {
 
 /* Passes each status document to `take`, which then owns it; a document arrives at least every
  * second. Blocks until `take` returns false (CODE_OK) or the connection fails. */
-enum code watch_status(const char *run_dir, bool (*take)(void *context, cJSON *status),
+enum code watch_status(const char *run_dir, bool (*take)(void *context, struct status *status),
                        void *context, struct error *error);

@@ -136,6 +136,8 @@ static void fill(struct block *root, const struct decode_type *type, const cJSON
 	for (size_t i = 0; i < type->field_count; i++)
 		fill_field(root, &type->fields[i],
 		           cJSON_GetObjectItemCaseSensitive(object, type->fields[i].key), to);
+	if (type->name != 0 && cJSON_IsString(json))
+		*(const char **)(void *)(to + type->name) = json->valuestring;
 }
 
 static struct block *block_of(void *decoded)
@@ -170,6 +172,22 @@ void decode_free(void *decoded)
 		free(block);
 		block = next;
 	}
+}
+
+const cJSON *decode_source(const struct decode_type *type, const cJSON *object, size_t offset)
+{
+	for (size_t i = 0; i < type->field_count; i++) {
+		const struct decode_field *field = &type->fields[i];
+
+		if (offset == field->offset)
+			return cJSON_GetObjectItemCaseSensitive(object, field->key);
+		if (field->kind == DECODE_OBJECT && offset > field->offset &&
+		    offset < field->offset + field->type->size)
+			return decode_source(field->type,
+			                     cJSON_GetObjectItemCaseSensitive(object, field->key),
+			                     offset - field->offset);
+	}
+	return nullptr;
 }
 
 bool text_list_has(const struct text_list *list, const char *text)

@@ -15,10 +15,11 @@
  *	enum                    an enum, and its word in _text  _ABSENT; also for an unknown word
  *	object                  a struct                        !is_present, with absent members
  *	array                   count and at                    count 0
- *	map, array of arrays    const cJSON *                   nullptr
+ *	map, any other array    const cJSON *                   nullptr
  *
  * Each struct begins with `json`, the object that it was read from, and `is_present`. If the items
- * of a list have a name, TYPE_named finds one, or returns an item that is not present.
+ * of a list have a name, TYPE_named finds one, or returns an item that is not present. A list may
+ * give only the name of such an item; that item has its name, and is not present.
  */
 #pragma once
 
@@ -64,6 +65,7 @@ struct decode_field {
 struct decode_type {
 	size_t size, field_count;
 	const struct decode_field *fields;
+	size_t name; /* the offset of the text that names an item of a list, or 0 */
 };
 
 /* Returns the struct of this type, which borrows from `document`. `document` may be nullptr. The
@@ -73,5 +75,24 @@ struct decode_type {
 [[nodiscard]] void *decode_take(const struct decode_type *type, cJSON *document);
 /* Frees a result of these functions, or does nothing for nullptr. */
 void decode_free(void *decoded);
+
+/* Returns the JSON value that a member was read from, or nullptr. `offset` is the offsetof of that
+ * member, which may lie in an inner struct. This is for tables of members of different types. */
+const cJSON *decode_source(const struct decode_type *type, const cJSON *object, size_t offset);
+
+/* Runs a statement with a pointer to each item of a decoded list. */
+#define FOR_EACH(item, list)                                                                       \
+	for (const typeof(*(list).at) *item = (list).at;                                           \
+	     item != nullptr && item < (list).at + (list).count; item++)
+
+static inline bool text_is_set(const char *text)
+{
+	return text[0] != '\0';
+}
+
+static inline const char *text_or(const char *text, const char *otherwise)
+{
+	return text_is_set(text) ? text : otherwise;
+}
 
 bool text_list_has(const struct text_list *list, const char *text);

@@ -7,17 +7,11 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "config/text.h"
-
 enum { SECOND_MS = 1000, TEN_MINUTES_MS = 600 * 1000, MINUTE_MS = 60 * 1000, DAY_MIN = 24 * 60 };
 
-void view_ms(const cJSON *item, char out[VIEW_CELL_BYTES])
+void view_ms(double ms, char out[VIEW_CELL_BYTES])
 {
-	const double ms = cJSON_IsNumber(item) ? item->valuedouble : 0;
-
-	if (!cJSON_IsNumber(item))
-		(void)snprintf(out, VIEW_CELL_BYTES, "-");
-	else if (ms < SECOND_MS)
+	if (ms < SECOND_MS)
 		(void)snprintf(out, VIEW_CELL_BYTES, "%.0f ms", ms);
 	else if (ms < TEN_MINUTES_MS)
 		(void)snprintf(out, VIEW_CELL_BYTES, "%.1f s", ms / SECOND_MS);
@@ -27,80 +21,48 @@ void view_ms(const cJSON *item, char out[VIEW_CELL_BYTES])
 		(void)snprintf(out, VIEW_CELL_BYTES, "%.0f days", ms / MINUTE_MS / DAY_MIN);
 }
 
-void view_flags(const cJSON *member, char *out, unsigned size)
+void view_optional_ms(struct optional_number ms, char out[VIEW_CELL_BYTES])
 {
-	static const char *const flags[] = {"paused",  "relearning",    "abstaining",
-	                                    "leaving", "voters_differ", "config_differs"};
-
-	out[0] = '\0';
-	for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++) {
-		if (json_is(member, flags[i]))
-			text_append_item(out, size, " ", flags[i]);
-	}
-}
-
-void view_generation(const cJSON *status, char out[VIEW_CELL_BYTES])
-{
-	const cJSON *generation = json_get(status, "generation");
-	const bool is_forced = json_string(generation, "forced_on", NULL) != NULL;
-
-	out[0] = '\0';
-	if (json_double(generation, "number") > 0 || is_forced)
-		(void)snprintf(out, VIEW_CELL_BYTES, "generation %.0f%s",
-		               json_double(generation, "number"), is_forced ? ", forced" : "");
-}
-
-bool view_is_passive(const cJSON *member)
-{
-	return cJSON_IsObject(json_get(member, "witness"));
-}
-
-void view_store(const cJSON *member, char *out, unsigned size)
-{
-	const cJSON *store = json_get(member, "witness");
-	const char *health = json_string(store, "health", "unknown");
-	const bool is_needed = cJSON_GetArraySize(json_get(store, "needed_by")) > 0;
-	const bool votes = json_is(member, "votes") && !json_is(member, "abstaining");
-	char took[VIEW_CELL_BYTES];
-
-	view_ms(json_get(store, "took_ms"), took);
-	if (strcmp(health, "good") == 0)
-		(void)snprintf(out, size, "answers in %s%s", took,
-		               !votes      ? "; no vote"
-		               : is_needed ? "; needed now"
-		                           : "");
+	if (ms.is_known)
+		view_ms(ms.value, out);
 	else
-		(void)snprintf(out, size, "%s",
-		               json_is(member, "votes") ? health : "not read; no vote");
+		(void)snprintf(out, VIEW_CELL_BYTES, "-");
 }
 
-const char *view_missing(const cJSON *role)
+void view_generation(const struct status_generation *generation, char out[VIEW_CELL_BYTES])
 {
-	const cJSON *resource;
+	const bool is_forced = text_is_set(generation->forced_on);
 
-	cJSON_ArrayForEach(resource, json_get(role, "resources"))
-	{
-		if (json_is(resource, "critical") && !json_equals(resource, "state", "up"))
-			return json_string(resource, "name", "?");
-	}
-	return json_string(role, "missing", NULL);
+	out[0] = '\0';
+	if (generation->number > 0 || is_forced)
+		(void)snprintf(out, VIEW_CELL_BYTES, "generation %.0f%s", generation->number,
+		               is_forced ? ", forced" : "");
 }
 
-const cJSON *view_node(const cJSON *role, const char *member)
+bool(view_is_passive)(const struct status_member *member)
 {
-	return json_find(json_get(role, "nodes"), "member", member);
+	return member->witness.is_present;
 }
 
-bool view_in_maintenance(const cJSON *role)
+const char *(view_missing)(const struct status_role *role)
 {
-	const cJSON *resource;
+	FOR_EACH (resource, role->resources)
+		if (resource->critical && strcmp(resource->state, "up") != 0)
+			return resource->name;
+	return nullptr;
+}
 
-	cJSON_ArrayForEach(resource, json_get(role, "resources"))
-	{
-		if (json_double(resource, "maintenance_ms") > 0)
+const struct status_role_node *(view_node)(const struct status_role *role, const char *member)
+{
+	return status_role_node_named(&role->nodes, member);
+}
+
+bool(view_in_maintenance)(const struct status_role *role)
+{
+	FOR_EACH (resource, role->resources)
+		if (resource->maintenance_ms.value > 0)
 			return true;
-	}
-	return json_double(role, "maintenance_ms") > 0;
+	return role->maintenance_ms.value > 0;
 }
 
 /* --- the order of roles; every new status document arrives in configuration order */
@@ -117,73 +79,60 @@ const char *role_order_name(enum role_order order)
 	return names[order];
 }
 
-static bool is_up(const cJSON *role)
-{
-	return json_equals(role, "phase", "up");
-}
-
-static bool is_before(const cJSON *a, const cJSON *b, enum role_order order)
+static bool is_before(const struct status_role *a, const struct status_role *b,
+                      enum role_order order)
 {
 	if (order == ORDER_TROUBLE)
-		return !is_up(a) && is_up(b);
+		return a->phase != STATUS_ROLE_PHASE_UP && b->phase == STATUS_ROLE_PHASE_UP;
 	if (order == ORDER_PRIORITY)
-		return json_double(a, "priority") > json_double(b, "priority");
-	return order == ORDER_OWNER &&
-	       strcmp(json_string(a, "owner", ""), json_string(b, "owner", "")) < 0;
+		return a->priority > b->priority;
+	return order == ORDER_OWNER && strcmp(a->owner, b->owner) < 0;
 }
 
-void role_order_apply(cJSON *status, enum role_order order)
+/* An insertion sort, because qsort is not stable. */
+void(role_order_apply)(struct status *status, enum role_order order)
 {
-	cJSON *roles = cJSON_GetObjectItemCaseSensitive(status, "roles");
-	const int count = cJSON_GetArraySize(roles);
+	struct status_role *roles = status->roles.at;
 
-	/* A stable selection sort that only appends: cJSON_InsertItemInArray of Debian's
-	 * 1.7.15-1+deb12u4 fails for a place in the middle. */
-	for (int left = count; left > 0; left--) {
-		int first = 0;
+	for (size_t i = 1; i < status->roles.count; i++) {
+		const struct status_role role = roles[i];
+		size_t at = i;
 
-		for (int i = 1; i < left; i++)
-			if (is_before(cJSON_GetArrayItem(roles, i),
-			              cJSON_GetArrayItem(roles, first), order))
-				first = i;
-		(void)cJSON_AddItemToArray(roles, cJSON_DetachItemFromArray(roles, first));
+		for (; at > 0 && is_before(&role, &roles[at - 1], order); at--)
+			roles[at] = roles[at - 1];
+		roles[at] = role;
 	}
 }
 
-int role_order_place(const cJSON *status, const char *name)
+int(role_order_place)(const struct status *status, const char *name)
 {
-	const cJSON *roles = json_get(status, "roles");
-	const int count = cJSON_GetArraySize(roles);
-	int place = 0;
+	size_t place = 0;
 
-	while (place < count && !json_equals(cJSON_GetArrayItem(roles, place), "name", name))
+	while (place < status->roles.count && strcmp(status->roles.at[place].name, name) != 0)
 		place++;
-	return place;
+	return (int)place;
 }
 
-void role_order_step(const cJSON *status, char name[NAME_BYTES], int by)
+void role_order_step(const struct status *status, char name[NAME_BYTES], int by)
 {
-	const cJSON *roles = json_get(status, "roles");
-	const int count = cJSON_GetArraySize(roles);
+	const int count = (int)status->roles.count;
 	int place = role_order_place(status, name);
 
 	place = place == count ? 0 : place + by;
 	if (place >= 0 && place < count)
-		(void)snprintf(name, NAME_BYTES, "%s",
-		               json_string(cJSON_GetArrayItem(roles, place), "name", ""));
+		(void)snprintf(name, NAME_BYTES, "%s", status->roles.at[place].name);
 }
 
-const cJSON *copies_of(const cJSON *role)
+/* --- replicated data */
+
+const struct status_role_replication_copy *(copy_on)(const struct status_role *role,
+                                                     const char *node)
 {
-	return json_get(json_get(role, "replication"), "copies");
+	return status_role_replication_copy_named(&role->replication.copies, node);
 }
 
-const cJSON *copy_on(const cJSON *role, const char *node)
+bool(copy_is_in_sync)(const struct status_role_replication_copy *copy)
 {
-	return json_find(copies_of(role), "member", node);
-}
-
-bool copy_is_in_sync(const cJSON *copy)
-{
-	return json_equals(copy, "state", "primary") || json_equals(copy, "state", "in-sync");
+	return copy->state == STATUS_ROLE_REPLICATION_COPY_STATE_PRIMARY ||
+	       copy->state == STATUS_ROLE_REPLICATION_COPY_STATE_IN_SYNC;
 }

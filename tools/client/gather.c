@@ -77,8 +77,8 @@ static enum code take_all(struct client *client, cJSON *found, struct error *err
 	return code;
 }
 
-enum code gather_quietly(const char *run_dir, const struct gather_question *question, cJSON **found,
-                         struct error *error)
+enum code gather_quietly_json(const char *run_dir, const struct gather_question *question,
+                              cJSON **found, struct error *error)
 {
 	const struct control_request ask = {.action = "ask",
 	                                    .document = question->document,
@@ -112,8 +112,28 @@ enum code gather_refresh(const char *run_dir, const char *members, struct span l
 	return code == CODE_INVALID ? CODE_OK : code;
 }
 
-enum exit_code gather(const struct options *options, const struct gather_question *question,
-                      cJSON **found)
+enum exit_code gather_json(const struct options *options, const struct gather_question *question,
+                           cJSON **found)
+{
+	struct error error;
+
+	return gather_quietly(options->run_dir, question, found, &error) == CODE_OK
+	           ? EXIT_DONE
+	           : client_failed(question->action, &error);
+}
+
+enum code(gather_quietly)(const char *run_dir, const struct gather_question *question,
+                          struct gathered **found, struct error *error)
+{
+	cJSON *document = nullptr;
+	const enum code code = gather_quietly_json(run_dir, question, &document, error);
+
+	*found = gathered_take(document);
+	return code;
+}
+
+enum exit_code(gather)(const struct options *options, const struct gather_question *question,
+                       struct gathered **found)
 {
 	struct error error;
 

@@ -4,10 +4,10 @@
  */
 #pragma once
 
-#include <cjson/cJSON.h>
-
 #include "daemon/main/options.h"
 #include "proto/base/clock.h"
+#include "tools/client/untyped.h"
+#include "tools/gathered_types.h"
 
 struct gather_question {
 	const char *action; /* the command's name, for messages */
@@ -18,8 +18,8 @@ struct gather_question {
 
 /* Fetches a document from the members in parallel, like gather(), but returns a failure in *error
  * instead of printing it. */
-enum code gather_quietly(const char *run_dir, const struct gather_question *question, cJSON **found,
-                         struct error *error);
+enum code(gather_quietly)(const char *run_dir, const struct gather_question *question,
+                          struct gathered **found, struct error *error);
 
 /* Makes this member and the listed `members` check their hosts, so that their facts are current.
  * Blocks for at most `limit`. A member that is too slow keeps its old facts, and all members do if
@@ -28,9 +28,8 @@ enum code gather_refresh(const char *run_dir, const char *members, struct span l
                          struct error *error);
 
 /* Fetches a document in parallel from this member and from the question's `members` (separated by
- * commas; NULL means all). Blocks for at most the question's `limit`. On EXIT_DONE, *found, which
- * the caller frees, is {"cluster": NAME, "self": NAME, "members": [...]}. Each member has an
- * object, in configuration order, with "name", "ok", and "document" or "error". On failure, prints
- * a message on stderr. */
-enum exit_code gather(const struct options *options, const struct gather_question *question,
-                      cJSON **found);
+ * commas; NULL means all). Blocks for at most the question's `limit`. Each member has either a
+ * document or an error. On failure, prints a message on stderr. Sets *found on failure too; free it
+ * with cleanup_gathered. */
+enum exit_code(gather)(const struct options *options, const struct gather_question *question,
+                       struct gathered **found);

@@ -5,8 +5,9 @@
 usage: generate.py NAME SCHEMA HEADER SOURCE
 
 The document becomes `struct NAME`. An object in it is named by its path, in the singular: an item
-of `roles` is `struct NAME_role`. An entry of `$defs` is `struct NAME_entry`. decode.h describes the
-members. A part of the schema that this program does not understand is an error.
+of `roles` is `struct NAME_role`. An entry of `$defs` is `struct NAME_entry`, and a reference to the
+file OTHER.schema.json is `struct OTHER`. decode.h describes the members. A part of the schema that
+this program does not understand is an error.
 """
 
 import json
@@ -51,6 +52,7 @@ class Member:
 @dataclass
 class Generator:
     name: str
+    folder: pathlib.Path
     definitions: Schema
     header: list[str] = field(default_factory=list)
     source: list[str] = field(default_factory=list)
@@ -66,8 +68,17 @@ class Generator:
     def resolve(self, tag: str, schema: Schema) -> tuple[str, Schema]:
         if "$ref" not in schema:
             return tag, schema
+        if not schema["$ref"].startswith("#"):
+            return self.include(self.folder / schema["$ref"])
         entry = schema["$ref"].removeprefix("#/$defs/")
         return f"{self.name}_{entry}", self.definitions[entry]
+
+    def include(self, path: pathlib.Path) -> tuple[str, Schema]:
+        name = path.name.removesuffix(".schema.json")
+        other, schema = translate(name, path)
+        self.empties[name] = other.empties[name]
+        self.header.append(f'#include "tools/{name}_types.h"')
+        return name, schema
 
     def enumeration(self, tag: str, key: str, schema: Schema) -> Member:
         words = [word for word in schema["enum"] if word is not None]
@@ -158,17 +169,24 @@ class Generator:
             )
             for key, member in members.items()
         ]
+        key = next((key for key in KEYS if key in members), None)
+        label = f"offsetof(struct {tag}, {key})" if key else 0
         self.source += [
             "};",
             f"const struct decode_type {tag}_type = "
-            f"{{sizeof(struct {tag}), {len(members)}, {tag}_fields}};",
+            f"{{sizeof(struct {tag}), {len(members)}, {tag}_fields, {label}}};",
         ]
 
 
-def main(name: str, schema_path: str, header: str, source: str) -> None:
-    schema = json.loads(pathlib.Path(schema_path).read_text(encoding="utf-8"))
-    generator = Generator(name, schema.get("$defs", {}))
+def translate(name: str, path: pathlib.Path) -> tuple[Generator, Schema]:
+    schema = json.loads(path.read_text(encoding="utf-8"))
+    generator = Generator(name, path.parent, schema.get("$defs", {}))
     generator.structure(name, schema)
+    return generator, schema
+
+
+def main(name: str, schema_path: str, header: str, source: str) -> None:
+    generator, _ = translate(name, pathlib.Path(schema_path))
     notice = f"/* Generated from {pathlib.Path(schema_path).name}. */"
     declarations = [
         notice,

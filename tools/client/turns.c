@@ -9,23 +9,18 @@
 
 #include "tools/client/document.h"
 
-static unsigned roles_of(const cJSON *status, const char *member)
+static unsigned roles_of(const struct status *status, const char *member)
 {
 	unsigned count = 0;
-	const cJSON *role;
 
-	cJSON_ArrayForEach(role, json_get(status, "roles"))
-	{
-		count += json_equals(role, "owner", member);
-	}
+	FOR_EACH (role, status->roles)
+		count += strcmp(role->owner, member) == 0;
 	return count;
 }
 
-bool turns_is_up(const cJSON *member)
+bool(turns_is_up)(const struct status_member *member)
 {
-	const char *state = json_string(member, "state", "");
-
-	return strcmp(state, "up") == 0 || strcmp(state, "self") == 0;
+	return member->state == STATUS_MEMBER_STATE_UP || member->state == STATUS_MEMBER_STATE_SELF;
 }
 
 static void insert(struct turns *turns, const struct member_turn *turn)
@@ -37,13 +32,14 @@ static void insert(struct turns *turns, const struct member_turn *turn)
 	turns->items[at] = *turn;
 }
 
-void turns_add(struct turns *turns, const cJSON *status, const char *name, bool is_node)
+void(turns_add)(struct turns *turns, const struct status *status, const char *name, bool is_node)
 {
+	const struct status_member *member = status_member_named(&status->members, name);
 	struct member_turn turn = {
 	    .is_node = is_node,
-	    .is_self = strcmp(name, json_string(status, "self", "")) == 0,
-	    .is_up = turns_is_up(json_named(json_get(status, "members"), name)),
-	    .is_paused = json_is(json_named(json_get(status, "members"), name), "paused"),
+	    .is_self = strcmp(name, status->self) == 0,
+	    .is_up = turns_is_up(member),
+	    .is_paused = member->paused,
 	};
 
 	if (turns->count == MEMBERS_MAX)
@@ -83,16 +79,13 @@ bool turns_is_listed(const char *list, const char *name)
 	return false;
 }
 
-bool turns_leave_out(struct turns *turns, const cJSON *status, const char *caller, const char *list)
+bool(turns_leave_out)(struct turns *turns, const struct status *status, const char *caller,
+                      const char *list)
 {
 	unsigned found = 0, listed = list == NULL ? 0 : 1;
-	const cJSON *member;
 
-	cJSON_ArrayForEach(member, json_get(status, "members"))
-	{
-		found += view_is_passive(member) &&
-		         turns_is_listed(list, json_string(member, "name", ""));
-	}
+	FOR_EACH (member, status->members)
+		found += view_is_passive(member) && turns_is_listed(list, member->name);
 	for (const char *at = list; at != NULL && *at != '\0'; at++)
 		listed += *at == ',';
 	for (unsigned i = 0; i < turns->count; i++) {

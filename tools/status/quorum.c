@@ -14,6 +14,7 @@
 #include "tools/client/outcome.h"
 #include "tools/client/paint.h"
 #include "tools/client/turns.h"
+#include "tools/what_if_types.h"
 
 enum {
 	NAME_WIDTH = 16,
@@ -50,78 +51,70 @@ static cJSON *ask(struct survey *survey, const struct control_request *request)
 static bool describe_failure(struct survey *survey, const char *members, char out[TEXT_BYTES])
 {
 	const struct control_request request = {.action = "what-if", .members = members};
-	cJSON *forecast = ask(survey, &request);
-	bool survives =
-	    json_double(forecast, "voters_heard") >= json_double(forecast, "votes_needed");
-	(void)snprintf(out, TEXT_BYTES, "%s", survives ? "" : "no quorum");
-	const cJSON *role;
+	[[gnu::cleanup(cleanup_what_if)]] struct what_if *forecast =
+	    what_if_take(ask(survey, &request));
+	bool survives = forecast->voters_heard >= forecast->votes_needed;
 
-	cJSON_ArrayForEach(role, json_get(forecast, "roles"))
-	{
-		const char *owner = json_string(role, "owner", ""),
-			   *next = json_string(role, "next", NULL);
-		const bool is_uncertain = json_is(role, "uncertain");
-		const bool waits = json_double(role, "wait_ms") > 0;
-		const char *nowhere = is_uncertain ? "cannot tell" : "down";
-		const bool stays = next != NULL && strcmp(owner, next) == 0;
-		const bool stalls = json_is(role, "writes_wait");
+	(void)snprintf(out, TEXT_BYTES, "%s", survives ? "" : "no quorum");
+	FOR_EACH (role, forecast->roles) {
+		const bool waits = role->wait_ms > 0, stalls = role->writes_wait;
+		const bool stays = text_is_set(role->next) && strcmp(role->owner, role->next) == 0;
 
 		survives &= !stalls;
-		if (stalls || (stays && json_string(role, "data", NULL) != NULL))
+		if (stalls || (stays && text_is_set(role->data)))
 			text_append(out, TEXT_BYTES, "%s%s: %s", out[0] != '\0' ? ", " : "",
-			            json_string(role, "name", "?"),
-			            stalls ? "no writes" : "loses a copy");
+			            role->name, stalls ? "no writes" : "loses a copy");
 		if (stalls || stays)
 			continue;
-		if ((next == NULL || waits) && (owner[0] != '\0' || is_uncertain))
+		if ((!text_is_set(role->next) || waits) &&
+		    (text_is_set(role->owner) || role->uncertain))
 			survives = false;
-		text_append(out, TEXT_BYTES, "%s%s: %s%s%s", out[0] != '\0' ? ", " : "",
-		            json_string(role, "name", "?"), next != NULL ? next : nowhere,
+		text_append(out, TEXT_BYTES, "%s%s: %s%s%s", out[0] != '\0' ? ", " : "", role->name,
+		            text_or(role->next, role->uncertain ? "cannot tell" : "down"),
 		            waits ? " after a wait" : "",
-		            json_is(role, "loses_writes") ? " without the last writes" : "");
+		            role->loses_writes ? " without the last writes" : "");
 	}
 	if (out[0] == '\0')
 		(void)snprintf(out, TEXT_BYTES, "nothing changes");
-	cJSON_Delete(forecast);
 	return survives;
 }
 
-static const char *vote_word(const cJSON *member)
+static const char *vote_word(const struct status_member *member)
 {
-	const bool waits = json_is(member, "abstaining") || json_is(member, "relearning");
+	const bool waits = member->abstaining || member->relearning;
 
-	return !json_is(member, "votes") ? "no" : waits && turns_is_up(member) ? "later" : "yes";
+	return !member->votes ? "no" : waits && turns_is_up(member) ? "later" : "yes";
 }
 
-static void report_member(cJSON *report, const cJSON *member, bool survives, const char *text)
+static void report_member(cJSON *report, const struct status_member *member, bool survives,
+                          const char *text)
 {
 	cJSON *json = json_append(cJSON_GetObjectItemCaseSensitive(report, "members"));
 
-	json_text(json, "name", json_string(member, "name", ""), true);
-	json_text(json, "kind", json_string(member, "kind", ""), true);
+	json_text(json, "name", member->name, true);
+	json_text(json, "kind", member->kind_text, true);
 	json_text(json, "vote", vote_word(member), true);
-	json_text(json, "state", json_string(member, "state", ""), true);
+	json_text(json, "state", member->state_text, true);
 	json_bool(json, "may_fail", survives);
 	(void)cJSON_AddStringToObject(json, "if_it_fails", text);
 }
 
 /* Prints the member's row. Returns false if the member's failure would cause an outage. */
-static bool print_member(struct survey *survey, const cJSON *member)
+static bool print_member(struct survey *survey, const struct status_member *member)
 {
 	const struct paint *paint = &survey->paint;
-	const char *name = json_string(member, "name", "?");
 	char text[TEXT_BYTES] = "it is not heard now";
-	const bool survives = !turns_is_up(member) || describe_failure(survey, name, text);
+	const bool survives = !turns_is_up(member) || describe_failure(survey, member->name, text);
 
 	if (survey->report != NULL) {
 		report_member(survey->report, member, survives, text);
 		return survives;
 	}
-	paint_cell(paint, PAINT_PLAIN, name, NAME_WIDTH);
-	paint_cell(paint, PAINT_PLAIN, json_string(member, "kind", "?"), KIND_WIDTH);
+	paint_cell(paint, PAINT_PLAIN, member->name, NAME_WIDTH);
+	paint_cell(paint, PAINT_PLAIN, member->kind_text, KIND_WIDTH);
 	paint_cell(paint, PAINT_PLAIN, vote_word(member), VOTE_WIDTH);
-	paint_cell(paint, turns_is_up(member) ? PAINT_GOOD : PAINT_BAD,
-	           json_string(member, "state", "?"), STATE_WIDTH);
+	paint_cell(paint, turns_is_up(member) ? PAINT_GOOD : PAINT_BAD, member->state_text,
+	           STATE_WIDTH);
 	paint_rest(paint, survives ? PAINT_PLAIN : PAINT_WARN, text,
 	           NAME_WIDTH + KIND_WIDTH + VOTE_WIDTH + STATE_WIDTH + 4);
 	return survives;
@@ -137,19 +130,16 @@ static void report_pair(cJSON *report, const char *first, const char *second)
 }
 
 /* Reports which pairs of simultaneous member failures would cause an outage. */
-static void print_pairs(struct survey *survey, const cJSON *members)
+static void print_pairs(struct survey *survey, struct status_member_list members)
 {
 	char fatal[TEXT_BYTES] = "", names[2 * NAME_BYTES], text[TEXT_BYTES];
-	const cJSON *one, *two;
 	int pairs = 0, outages = 0;
 
-	cJSON_ArrayForEach(one, members)
-	{
-		for (two = one->next; two != NULL && turns_is_up(one); two = two->next) {
-			const char *first = json_string(one, "name", "?");
-			const char *second = json_string(two, "name", "?");
+	FOR_EACH (one, members) {
+		FOR_EACH (two, members) {
+			const char *first = one->name, *second = two->name;
 
-			if (!turns_is_up(two))
+			if (two <= one || !turns_is_up(one) || !turns_is_up(two))
 				continue;
 			pairs++;
 			(void)snprintf(names, sizeof names, "%s,%s", first, second);
@@ -174,54 +164,45 @@ static void print_pairs(struct survey *survey, const cJSON *members)
 	paint_sentence(&survey->paint, PAINT_PLAIN, '-', text);
 }
 
-static void print_generation(const cJSON *status)
+static void print_generation(const struct status_generation *generation)
 {
-	const cJSON *generation = json_get(status, "generation"), *voter;
-	const char *before = ": ";
 	char name[VIEW_CELL_BYTES];
 
-	view_generation(status, name);
+	view_generation(generation, name);
 	if (name[0] != '\0') {
 		(void)printf("%s", name);
-		cJSON_ArrayForEach(voter, json_get(generation, "voters"))
-		{
-			(void)printf("%s%s", before,
-			             cJSON_IsString(voter) ? voter->valuestring : "?");
-			before = ", ";
-		}
+		FOR_EACH (voter, generation->voters)
+			(void)printf("%s%s", voter == generation->voters.at ? ": " : ", ", *voter);
 		(void)printf("\n");
 	}
-	if (json_string(generation, "forced_on", NULL) != NULL)
-		(void)printf("quorum was last forced on node %s by %s\n",
-		             json_string(generation, "forced_on", ""),
-		             json_string(generation, "forced_note", "?"));
-	if (json_string(generation, "text", NULL) != NULL)
-		(void)printf("%s\n", json_string(generation, "text", ""));
+	if (text_is_set(generation->forced_on))
+		(void)printf("quorum was last forced on node %s by %s\n", generation->forced_on,
+		             text_or(generation->forced_note, "?"));
+	if (text_is_set(generation->text))
+		(void)printf("%s\n", generation->text);
 }
 
-static void print_drop_voter_after(const cJSON *generation)
+static void print_drop_voter_after(const struct status_generation *generation)
 {
 	char after[VIEW_CELL_BYTES];
 
-	if (json_double(generation, "drop_voter_after_ms") == 0)
+	if (generation->drop_voter_after_ms == 0)
 		return;
-	view_ms(json_get(generation, "drop_voter_after_ms"), after);
+	view_ms(generation->drop_voter_after_ms, after);
 	(void)printf("drop_voter_after: a voter that is silent for %s loses its vote, as long as "
 	             "at least %.0f voters remain\n",
-	             after, json_double(generation, "min_voters"));
+	             after, generation->min_voters);
 }
 
-static void print_votes(const cJSON *status)
+static void print_votes(const struct status *status)
 {
-	const cJSON *quorum = json_get(status, "quorum");
-	const double heard = json_double(quorum, "voters_heard");
-	const double needed = json_double(quorum, "votes_needed");
+	const double heard = status->quorum.voters_heard, needed = status->quorum.votes_needed;
 
 	(void)printf("%.0f of %.0f voters reachable, %.0f needed: ", heard,
-	             json_double(quorum, "voters_total"), needed);
+	             status->quorum.voters_total, needed);
 	if (heard < needed)
 		(void)printf("no quorum\n");
-	else if (json_equals(json_get(status, "generation"), "pair", "ready"))
+	else if (strcmp(status->generation.pair, "ready") == 0)
 		(void)printf(
 		    "if one node is unreachable, the other fences it and continues alone\n");
 	else if (heard == needed)
@@ -229,14 +210,14 @@ static void print_votes(const cJSON *status)
 	else
 		(void)printf("quorum survives the loss of any %.0f of these voters\n",
 		             heard - needed);
-	print_generation(status);
-	print_drop_voter_after(json_get(status, "generation"));
+	print_generation(&status->generation);
+	print_drop_voter_after(&status->generation);
 	(void)printf("\n");
 }
 
-static void print_head(const struct paint *paint, const cJSON *status)
+static void print_head(const struct paint *paint, const struct status *status)
 {
-	if (cJSON_IsObject(json_get(status, "maintenance")))
+	if (status->maintenance.is_present)
 		(void)printf(
 		    "The cluster is in maintenance: no failover until `failoverd maintenance "
 		    "--cluster --end`.\n\n");
@@ -247,13 +228,17 @@ static void print_head(const struct paint *paint, const cJSON *status)
 	paint_rest(paint, PAINT_HEAD, "IF IT FAILS NOW", 0);
 }
 
-static void report_votes(cJSON *report, const cJSON *status)
+static void report_object(cJSON *report, const char *name, const cJSON *object)
 {
-	static const char *const copied[] = {"quorum", "generation", "maintenance"};
+	(void)cJSON_AddItemToObject(
+	    report, name, object != nullptr ? cJSON_Duplicate(object, true) : cJSON_CreateNull());
+}
 
-	for (size_t i = 0; i < sizeof copied / sizeof *copied; i++)
-		(void)cJSON_AddItemToObject(report, copied[i],
-		                            cJSON_Duplicate(json_get(status, copied[i]), true));
+static void report_votes(cJSON *report, const struct status *status)
+{
+	report_object(report, "quorum", status->quorum.json);
+	report_object(report, "generation", status->generation.json);
+	report_object(report, "maintenance", status->maintenance.json);
 	(void)cJSON_AddArrayToObject(report, "members");
 	(void)cJSON_AddArrayToObject(report, "fatal_pairs");
 }
@@ -265,27 +250,25 @@ static enum exit_code print_survey(const struct options *options, bool with_vote
 	struct survey survey = {.paint = paint_stdout(),
 	                        .report = options->json ? cJSON_CreateObject() : NULL};
 	enum exit_code result = EXIT_DONE;
-	const cJSON *member;
-	cJSON *status;
 
 	survey.code =
 	    client_open(&survey.client, options->run_dir, options->timeout, &survey.error);
-	status = ask(&survey, &request);
-	if (status != NULL && options->json)
+	[[gnu::cleanup(cleanup_status)]] struct status *status =
+	    status_take(ask(&survey, &request));
+
+	if (status->is_present && options->json)
 		report_votes(survey.report, status);
-	if (status != NULL && !options->json && with_votes)
+	if (status->is_present && !options->json && with_votes)
 		print_votes(status);
-	if (status != NULL && !options->json)
+	if (status->is_present && !options->json)
 		print_head(&survey.paint, status);
-	cJSON_ArrayForEach(member, json_get(status, "members"))
-	{
+	FOR_EACH (member, status->members) {
 		if (!print_member(&survey, member))
 			result = EXIT_DEGRADED;
 	}
-	print_pairs(&survey, json_get(status, "members"));
-	if (!json_is(json_get(status, "quorum"), "seen"))
+	print_pairs(&survey, status->members);
+	if (!status->quorum.seen)
 		result = EXIT_UNHEALTHY;
-	cJSON_Delete(status);
 	client_close(survey.client);
 	if (survey.code != CODE_OK) {
 		command_note_failure(options, survey.error.text);
@@ -301,72 +284,64 @@ static enum exit_code run_quorum(const struct options *options)
 
 /* --- what-if */
 
-static void print_change(const cJSON *role, const char *owner, const char *next)
+static void print_change(const struct what_if_role *role)
 {
 	char wait[SPAN_TEXT_BYTES];
 
-	span_text(span_ms((int64_t)json_double(role, "wait_ms")), wait);
-	(void)printf("%s%s%s", owner != NULL ? owner : "", owner != NULL ? " -> " : "", next);
-	if (json_double(role, "wait_ms") > 0)
-		(void)printf(", but down for %s: %s", wait, json_string(role, "reason", "?"));
+	span_text(span_ms((int64_t)role->wait_ms), wait);
+	(void)printf("%s%s%s", role->owner, text_is_set(role->owner) ? " -> " : "", role->next);
+	if (role->wait_ms > 0)
+		(void)printf(", but down for %s: %s", wait, text_or(role->reason, "?"));
 	(void)printf("\n");
 }
 
-static void print_role(const cJSON *role)
+static void print_role(const struct what_if_role *role)
 {
-	const char *owner = json_string(role, "owner", NULL),
-		   *next = json_string(role, "next", NULL);
-	const char *reason = json_string(role, "reason", NULL);
-
-	(void)printf("%s: ", json_string(role, "name", "?"));
-	if (next == NULL)
-		(void)printf("%s%s%s\n", json_is(role, "uncertain") ? "cannot tell" : "down",
-		             reason != NULL ? ": " : "", reason != NULL ? reason : "");
-	else if (owner != NULL && strcmp(owner, next) == 0)
-		(void)printf("stays on %s\n", next);
+	(void)printf("%s: ", role->name);
+	if (!text_is_set(role->next))
+		(void)printf("%s%s%s\n", role->uncertain ? "cannot tell" : "down",
+		             text_is_set(role->reason) ? ": " : "", role->reason);
+	else if (strcmp(role->owner, role->next) == 0)
+		(void)printf("stays on %s\n", role->next);
 	else
-		print_change(role, owner, next);
-	if (json_string(role, "data", NULL) != NULL)
-		(void)printf("  %s\n", json_string(role, "data", ""));
+		print_change(role);
+	if (text_is_set(role->data))
+		(void)printf("  %s\n", role->data);
 }
 
-static enum exit_code judge_forecast(const cJSON *forecast)
+static enum exit_code judge_forecast(const struct what_if *forecast)
 {
-	const cJSON *role;
-
-	cJSON_ArrayForEach(role, json_get(forecast, "roles"))
-	{
-		if (json_string(role, "next", NULL) == NULL || json_double(role, "wait_ms") > 0 ||
-		    json_is(role, "writes_wait"))
+	FOR_EACH (role, forecast->roles)
+		if (!text_is_set(role->next) || role->wait_ms > 0 || role->writes_wait)
 			return EXIT_UNHEALTHY;
-	}
 	return EXIT_DONE;
 }
 
-static void print_forecast(const cJSON *forecast)
+static void print_forecast(const struct what_if *forecast)
 {
-	const double heard = json_double(forecast, "voters_heard");
-	const double needed = json_double(forecast, "votes_needed");
-	const cJSON *role;
+	const double heard = forecast->voters_heard, needed = forecast->votes_needed;
 
 	(void)printf("%squorum: %.0f voter%s reachable, %.0f needed\n", heard < needed ? "no " : "",
 	             heard, heard == 1 ? "" : "s", needed);
-	cJSON_ArrayForEach(role, json_get(forecast, "roles")) print_role(role);
+	FOR_EACH (role, forecast->roles)
+		print_role(role);
 }
 
-/* Prints the forecast as JSON and frees the daemon's answer, which may be NULL or a refusal. */
-static enum exit_code report_forecast(const struct options *options, cJSON *answer,
+/* Prints the forecast as JSON. The daemon may also have refused, or not answered. */
+static enum exit_code report_forecast(const struct options *options, const struct what_if *forecast,
                                       enum exit_code result)
 {
-	static const char *const copied[] = {"voters_heard", "votes_needed", "roles"};
 	cJSON *report = cJSON_CreateObject();
 
-	for (size_t i = 0; json_is(answer, "ok") && i < sizeof copied / sizeof *copied; i++)
-		(void)cJSON_AddItemToObject(
-		    report, copied[i], cJSON_DetachItemFromObjectCaseSensitive(answer, copied[i]));
-	if (json_is(answer, "ok"))
+	if (forecast->ok) {
+		(void)cJSON_AddNumberToObject(report, "voters_heard", forecast->voters_heard);
+		(void)cJSON_AddNumberToObject(report, "votes_needed", forecast->votes_needed);
+		cJSON *roles = cJSON_AddArrayToObject(report, "roles");
+
+		FOR_EACH (role, forecast->roles)
+			(void)cJSON_AddItemToArray(roles, cJSON_Duplicate(role->json, true));
 		json_bool(report, "survives", result == EXIT_DONE);
-	cJSON_Delete(answer);
+	}
 	return outcome_print(options, report, result);
 }
 
@@ -383,15 +358,15 @@ static enum exit_code run_what_if(const struct options *options)
 		text_append(members, sizeof members, "%s%s", i > 0 ? "," : "",
 		            options->operands[i]);
 	result = client_fetch(options, &request, &answer);
+	[[gnu::cleanup(cleanup_what_if)]] struct what_if *forecast = what_if_take(answer);
+
 	if (result == EXIT_DONE)
-		result = json_is(answer, "ok")
-		             ? judge_forecast(answer)
-		             : command_fail(options, "%s", json_string(answer, "error", "?"));
+		result = forecast->ok ? judge_forecast(forecast)
+		                      : command_fail(options, "%s", text_or(forecast->error, "?"));
 	if (options->json)
-		return report_forecast(options, answer, result);
-	if (json_is(answer, "ok"))
-		print_forecast(answer);
-	cJSON_Delete(answer);
+		return report_forecast(options, forecast, result);
+	if (forecast->ok)
+		print_forecast(forecast);
 	return result;
 }
 

@@ -13,53 +13,46 @@
 enum { NAME_WIDTH = 16, OWNER_WIDTH = 16, STATE_WIDTH = 11, EPOCH_WIDTH = 7, REST_BYTES = 256 };
 
 /* Returns the role's state word: "up", "starting", "stopped" (on purpose), "down" or "unknown". */
-static const char *role_state(const cJSON *role)
+static const char *role_state(const struct status_role *role)
 {
-	if (json_is(role, "owner_unknown"))
+	if (role->owner_unknown)
 		return "unknown";
-	if (cJSON_IsString(json_get(role, "owner")))
-		return json_string(role, "phase", "?");
-	return json_equals(role, "wanted", "stopped") ? "stopped" : "down";
+	if (text_is_set(role->owner))
+		return role->phase_text;
+	return role->wanted == STATUS_ROLE_WANTED_STOPPED ? "stopped" : "down";
 }
 
-static enum paint_colour state_colour(const cJSON *role, const char *state)
+static enum paint_colour state_colour(const struct status_role *role, const char *state)
 {
 	if (strcmp(state, "up") == 0)
 		return PAINT_GOOD;
-	return strcmp(state, "down") == 0 || json_is(role, "owner_unknown") ? PAINT_BAD
-	                                                                    : PAINT_WARN;
+	return strcmp(state, "down") == 0 || role->owner_unknown ? PAINT_BAD : PAINT_WARN;
 }
 
 /* Lists the role's standbys: "beta, gamma", or "none: beta paused, gamma unreachable". Without a
  * quorum it is "unknown": no node here can take over, and the owner may be elsewhere. */
-static void list_standbys(const cJSON *role, char out[REST_BYTES])
+static void list_standbys(const struct status_role *role, char out[REST_BYTES])
 {
-	const char *owner = json_string(role, "owner", ""), *next = json_string(role, "next", "");
 	char reasons[REST_BYTES] = "";
-	const cJSON *node;
 
 	out[0] = '\0';
-	cJSON_ArrayForEach(node, json_get(role, "nodes"))
-	{
-		const char *no_takeover = json_string(node, "no_takeover", NULL);
+	FOR_EACH (node, role->nodes) {
+		/* The overview gives only the name of a node that is ready. */
 		const bool is_ready =
-		    cJSON_IsString(node) || (json_is(node, "ready") && no_takeover == NULL);
-		const char *name =
-		    cJSON_IsString(node) ? node->valuestring : json_string(node, "member", "?");
+		    !node->is_present || (node->ready && !text_is_set(node->no_takeover));
 
-		if (strcmp(name, owner) == 0)
+		if (strcmp(node->member, role->owner) == 0)
 			continue;
 		/* The node that would take over is a standby even if it is not ready for a planned
 		 * move. */
-		if (is_ready || strcmp(name, next) == 0)
-			text_append_item(out, REST_BYTES, ", ", name);
+		if (is_ready || strcmp(node->member, role->next) == 0)
+			text_append_item(out, REST_BYTES, ", ", node->member);
 		else
-			text_append(
-			    reasons, sizeof reasons, "%s%s %s", reasons[0] != '\0' ? ", " : "",
-			    name,
-			    json_string(node, "reason", no_takeover != NULL ? no_takeover : "?"));
+			text_append(reasons, sizeof reasons, "%s%s %s",
+			            reasons[0] != '\0' ? ", " : "", node->member,
+			            text_or(node->reason, text_or(node->no_takeover, "?")));
 	}
-	if (json_is(role, "owner_unknown"))
+	if (role->owner_unknown)
 		(void)snprintf(out, REST_BYTES, "unknown");
 	else if (out[0] == '\0')
 		(void)snprintf(out, REST_BYTES, "none%s%.200s", reasons[0] != '\0' ? ": " : "",
@@ -67,15 +60,13 @@ static void list_standbys(const cJSON *role, char out[REST_BYTES])
 }
 
 /* How clients reach the role: "10.0.0.100/24, db.example.com", or "". */
-static void list_addresses(const cJSON *role, char *out, size_t size)
+static void list_addresses(const struct status_role *role, char *out, size_t size)
 {
-	const cJSON *item;
-
 	out[0] = '\0';
-	cJSON_ArrayForEach(item, json_get(role, "addresses"))
-	    text_append_item(out, size, ", ", cJSON_IsString(item) ? item->valuestring : "?");
-	cJSON_ArrayForEach(item, json_get(role, "names"))
-	    text_append_item(out, size, ", ", cJSON_IsString(item) ? item->valuestring : "?");
+	FOR_EACH (address, role->addresses)
+		text_append_item(out, size, ", ", *address);
+	FOR_EACH (name, role->names)
+		text_append_item(out, size, ", ", *name);
 }
 
 /* The widths in the table of roles. */
@@ -93,24 +84,22 @@ static void widen(int *width, const char *text, int most)
 
 /* Computes the column widths. The name columns shrink to make room for the addresses, but the
  * reason why a role has no standby is not cut. Epochs are long after a forced quorum. */
-static struct role_columns fit_columns(const cJSON *status, const struct paint *paint)
+static struct role_columns fit_columns(const struct status *status, const struct paint *paint)
 {
 	enum { ADDRESS_LEAST = sizeof "10.0.0.100/24" - 1 };
 	struct role_columns fit = {sizeof "ROLE" - 1, sizeof "unknown" - 1, EPOCH_WIDTH,
 	                           sizeof "STANDBY" - 1};
 	bool has_addresses = false;
 	char text[REST_BYTES];
-	const cJSON *item;
 
-	cJSON_ArrayForEach(item, json_get(status, "members"))
-	    widen(&fit.owner, json_string(item, "name", ""), OWNER_WIDTH);
-	cJSON_ArrayForEach(item, json_get(status, "roles"))
-	{
-		widen(&fit.name, json_string(item, "name", ""), NAME_WIDTH);
-		widen(&fit.epoch, json_string(item, "epoch_text", ""), VIEW_CELL_BYTES - 1);
-		list_standbys(item, text);
+	FOR_EACH (member, status->members)
+		widen(&fit.owner, member->name, OWNER_WIDTH);
+	FOR_EACH (role, status->roles) {
+		widen(&fit.name, role->name, NAME_WIDTH);
+		widen(&fit.epoch, role->epoch_text, VIEW_CELL_BYTES - 1);
+		list_standbys(role, text);
 		widen(&fit.standby, text, REST_BYTES);
-		list_addresses(item, text, sizeof text);
+		list_addresses(role, text, sizeof text);
 		has_addresses |= text[0] != '\0';
 	}
 	const int used = fit.name + fit.owner + STATE_WIDTH + fit.epoch + fit.standby + 5;
@@ -135,12 +124,11 @@ static void print_last_cells(const struct role_columns *columns, enum paint_colo
 	           used + columns->standby + 1);
 }
 
-void role_table_print(const cJSON *status, const struct paint *paint)
+void role_table_print(const struct status *status, const struct paint *paint)
 {
 	const struct role_columns columns = fit_columns(status, paint);
-	const cJSON *role;
 
-	if (cJSON_GetArraySize(json_get(status, "roles")) == 0)
+	if (status->roles.count == 0)
 		return;
 	paint_text(paint, "\n");
 	paint_cell(paint, PAINT_HEAD, "ROLE", columns.name);
@@ -148,22 +136,19 @@ void role_table_print(const cJSON *status, const struct paint *paint)
 	paint_cell(paint, PAINT_HEAD, "STATE", STATE_WIDTH);
 	paint_cell(paint, PAINT_HEAD, "EPOCH", columns.epoch);
 	print_last_cells(&columns, PAINT_HEAD, "STANDBY", "ADDRESS", paint);
-	cJSON_ArrayForEach(role, json_get(status, "roles"))
-	{
+	FOR_EACH (role, status->roles) {
 		const char *state = role_state(role);
 		char standbys[REST_BYTES], addresses[REST_BYTES], epoch[VIEW_CELL_BYTES];
 
 		list_standbys(role, standbys);
 		list_addresses(role, addresses, sizeof addresses);
-		(void)snprintf(epoch, sizeof epoch, "%.0f", json_double(role, "epoch"));
-		paint_name(paint, json_string(role, "name", "?"), columns.name);
-		paint_cell(
-		    paint, PAINT_PLAIN,
-		    json_string(role, "owner", json_is(role, "owner_unknown") ? "unknown" : "-"),
-		    columns.owner);
+		(void)snprintf(epoch, sizeof epoch, "%.0f", role->epoch);
+		paint_name(paint, role->name, columns.name);
+		paint_cell(paint, PAINT_PLAIN,
+		           text_or(role->owner, role->owner_unknown ? "unknown" : "-"),
+		           columns.owner);
 		paint_cell(paint, state_colour(role, state), state, STATE_WIDTH);
-		paint_cell(paint, PAINT_PLAIN, json_string(role, "epoch_text", epoch),
-		           columns.epoch);
+		paint_cell(paint, PAINT_PLAIN, text_or(role->epoch_text, epoch), columns.epoch);
 		print_last_cells(&columns,
 		                 strncmp(standbys, "none", 4) == 0 ? PAINT_WARN : PAINT_PLAIN,
 		                 standbys, addresses, paint);

@@ -4,9 +4,8 @@
  */
 #pragma once
 
-#include <cjson/cJSON.h>
-
 #include "tools/client/paint.h"
+#include "tools/status_types.h"
 
 /* Prints a blank line, the headings and a line for each role; nothing if there is no role. */
-void role_table_print(const cJSON *status, const struct paint *paint);
+void role_table_print(const struct status *status, const struct paint *paint);

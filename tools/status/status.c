@@ -16,6 +16,7 @@
 #include "tools/client/settled.h"
 #include "tools/status/status_screen.h"
 #include "tools/status/status_view.h"
+#include "tools/witnessed_types.h"
 
 static const struct cli_option watch_option = {
     .name = "--watch", .help = "keep printing each change until interrupted"};
@@ -26,77 +27,66 @@ static const struct cli_option accept_degraded_option = {
 
 enum { NAME_WIDTH = 24, STATE_WIDTH = 11, REST_BYTES = 400 };
 
-/* Returns whether the status comes from a witness that serves many clusters. */
-static bool status_clusters_is(const cJSON *status)
+static enum paint_colour colour_of(enum witnessed_cluster_state state)
 {
-	return json_get(status, "clusters") != NULL || json_get(status, "reason") != NULL;
+	return state == WITNESSED_CLUSTER_STATE_UNHEALTHY  ? PAINT_BAD
+	       : state == WITNESSED_CLUSTER_STATE_DEGRADED ? PAINT_WARN
+	                                                   : PAINT_GOOD;
 }
 
-static enum paint_colour colour_of(const char *state)
+static void print_all(const struct witnessed *all, const struct paint *paint)
 {
-	return strcmp(state, "unhealthy") == 0  ? PAINT_BAD
-	       : strcmp(state, "degraded") == 0 ? PAINT_WARN
-	                                        : PAINT_GOOD;
-}
-
-static void print_all(const cJSON *status, const struct paint *paint)
-{
-	const double left_out = json_double(status, "clusters_left_out");
-	const cJSON *row;
-
 	paint_text(paint, "witness of %.0f clusters: %.0f unhealthy, %.0f degraded\n",
-	           json_double(status, "clusters_total"), json_double(status, "clusters_unhealthy"),
-	           json_double(status, "clusters_degraded"));
-	cJSON_ArrayForEach(row, json_get(status, "clusters"))
-	{
-		const char *state = json_string(row, "state", "?");
-
-		paint_name(paint, json_string(row, "cluster", "?"), NAME_WIDTH);
-		paint_cell(paint, colour_of(state), state, STATE_WIDTH);
-		paint_rest(paint, PAINT_PLAIN, json_string(row, "reason", ""),
-		           NAME_WIDTH + STATE_WIDTH + 2);
+	           all->clusters_total.value, all->clusters_unhealthy.value,
+	           all->clusters_degraded.value);
+	FOR_EACH (row, all->clusters) {
+		paint_name(paint, row->cluster, NAME_WIDTH);
+		paint_cell(paint, colour_of(row->state), row->state_text, STATE_WIDTH);
+		paint_rest(paint, PAINT_PLAIN, row->reason, NAME_WIDTH + STATE_WIDTH + 2);
 	}
-	if (left_out > 0)
-		paint_text(paint, "and %.0f more\n", left_out);
+	if (all->clusters_left_out.value > 0)
+		paint_text(paint, "and %.0f more\n", all->clusters_left_out.value);
 }
 
-static void print_one(const cJSON *status, const struct paint *paint)
+static void print_one(const struct witnessed *one, const struct paint *paint)
 {
-	const bool healthy = json_is(status, "healthy"), degraded = json_is(status, "degraded");
-	const char *reason = json_string(status, "reason", "");
 	char rest[REST_BYTES];
-	const cJSON *item;
 
-	(void)snprintf(rest, sizeof rest, "cluster %s, seen by %s: %s%s%s",
-	               json_string(status, "cluster", "?"), json_string(status, "self", "?"),
-	               !healthy   ? "NOT HEALTHY"
-	               : degraded ? "degraded"
-	                          : "healthy",
-	               reason[0] != '\0' ? ": " : "", reason);
-	paint_rest(paint, !healthy ? PAINT_BAD : degraded ? PAINT_WARN : PAINT_GOOD, rest, 0);
-	cJSON_ArrayForEach(item, json_get(status, "members"))
-	{
-		paint_name(paint, json_string(item, "name", "?"), NAME_WIDTH);
-		paint_rest(paint, PAINT_PLAIN, json_string(item, "state", "?"), NAME_WIDTH + 1);
+	(void)snprintf(rest, sizeof rest, "cluster %s, seen by %s: %s%s%s", one->cluster, one->self,
+	               !one->healthy   ? "NOT HEALTHY"
+	               : one->degraded ? "degraded"
+	                               : "healthy",
+	               text_is_set(one->reason) ? ": " : "", one->reason);
+	paint_rest(paint,
+	           !one->healthy   ? PAINT_BAD
+	           : one->degraded ? PAINT_WARN
+	                           : PAINT_GOOD,
+	           rest, 0);
+	FOR_EACH (member, one->members) {
+		paint_name(paint, member->name, NAME_WIDTH);
+		paint_rest(paint, PAINT_PLAIN, member->state, NAME_WIDTH + 1);
 	}
-	cJSON_ArrayForEach(item, json_get(status, "roles"))
-	{
+	FOR_EACH (role, one->roles) {
 		(void)snprintf(rest, sizeof rest, "%s, owner %s, vote of this witness: %s",
-		               json_string(item, "phase", "?"), json_string(item, "owner", "none"),
-		               json_string(item, "promised_to", "free"));
-		paint_name(paint, json_string(item, "name", "?"), NAME_WIDTH);
+		               role->phase, text_or(role->owner, "none"),
+		               text_or(role->promised_to, "free"));
+		paint_name(paint, role->name, NAME_WIDTH);
 		paint_rest(paint, PAINT_PLAIN, rest, NAME_WIDTH + 1);
 	}
 }
 
 /* Prints every cluster in the answer: all of them, or only that of --cluster-name. */
-static void status_clusters_print(const cJSON *status, const struct paint *paint)
+static void print_witnessed(const cJSON *answer, const struct paint *paint)
 {
-	if (json_get(status, "clusters") != NULL)
-		print_all(status, paint);
+	[[gnu::cleanup(cleanup_witnessed)]] struct witnessed *witnessed = witnessed_read(answer);
+
+	if (witnessed->clusters_total.is_known)
+		print_all(witnessed, paint);
 	else
-		print_one(status, paint);
+		print_one(witnessed, paint);
 }
+
+/* --- one member */
 
 enum { RETRY_MS = 1000, POLL_MS = 100, ANSWER_MS = 2000 };
 
@@ -113,44 +103,50 @@ static enum exit_code print_json(const cJSON *status, bool watch)
 	return EXIT_DONE;
 }
 
-static enum exit_code exit_code_of(const cJSON *status)
+static enum exit_code exit_code_of(const struct status *status)
 {
-	if (!json_is(status, "healthy"))
+	if (!status->healthy)
 		return EXIT_UNHEALTHY;
-	return json_is(status, "degraded") ? EXIT_DEGRADED : EXIT_DONE;
+	return status->degraded ? EXIT_DEGRADED : EXIT_DONE;
+}
+
+/* Returns whether the daemon has answered with a refusal, which has no schema. */
+static bool is_refusal(const struct status *status)
+{
+	return status->schema == 0;
 }
 
 /* Fails if the command line names something that the status does not have. */
-static enum exit_code check_names(const struct options *options, const cJSON *status)
+static enum exit_code check_names(const struct options *options, const struct status *status)
 {
 	const char *cluster = option_text(options, &option_cluster_name);
-	const char *own = json_string(status, "cluster", NULL);
 	const char *name = options->operand_count > 0 ? options->operands[0] : NULL;
 
-	if (cluster != NULL && own != NULL && strcmp(cluster, own) != 0)
+	if (cluster != NULL && text_is_set(status->cluster) &&
+	    strcmp(cluster, status->cluster) != 0)
 		return command_fail(options, "unknown cluster %s; this host is a member of %s",
-		                    cluster, own);
-	if (name != NULL && json_named(json_get(status, "roles"), name) == NULL &&
-	    json_named(json_get(status, "members"), name) == NULL)
+		                    cluster, status->cluster);
+	if (name != NULL && !status_role_named(&status->roles, name)->is_present &&
+	    !status_member_named(&status->members, name)->is_present)
 		return command_fail(
 		    options, "unknown role or member %s; `failoverd status` lists them", name);
 	return EXIT_DONE;
 }
 
-static enum exit_code show(const struct options *options, const cJSON *status)
+static enum exit_code show(const struct options *options, const struct status *status)
 {
 	const struct paint paint = paint_stdout();
 	const char *name = options->operand_count > 0 ? options->operands[0] : NULL;
 
-	if (cJSON_IsFalse(json_get(status, "ok")))
-		return client_print("status", status);
+	if (is_refusal(status))
+		return client_print("status", status->json);
 	if (check_names(options, status) != EXIT_DONE)
 		return EXIT_REFUSED;
 	if (options->json) {
-		if (print_json(status, option_is_set(options, &watch_option)) != EXIT_DONE)
+		if (print_json(status->json, option_is_set(options, &watch_option)) != EXIT_DONE)
 			return EXIT_REFUSED;
-	} else if (status_clusters_is(status)) {
-		status_clusters_print(status, &paint);
+	} else if (!status->quorum.is_present) {
+		print_witnessed(status->json, &paint);
 	} else if (name == NULL) {
 		view_overview(status, &paint);
 	} else {
@@ -167,28 +163,27 @@ static enum exit_code ask_once(const struct options *options)
 	    .document = is_overview ? STATUS_OVERVIEW : NULL,
 	    .cluster = option_text(options, &option_cluster_name),
 	};
-	cJSON *status = NULL;
-	enum exit_code result = client_fetch(options, &request, &status);
+	cJSON *answer = nullptr;
+	const enum exit_code result = client_fetch(options, &request, &answer);
+	[[gnu::cleanup(cleanup_status)]] struct status *status = status_take(answer);
 
-	if (result == EXIT_DONE)
-		result = show(options, status);
-	cJSON_Delete(status);
-	return result;
+	return result == EXIT_DONE ? show(options, status) : result;
 }
 
-static bool is_awaited(const struct options *options, const cJSON *status)
+static bool is_awaited(const struct options *options, const struct status *status)
 {
 	return status_is_settled(status) &&
-	       (!json_is(status, "degraded") || option_is_set(options, &accept_degraded_option));
+	       (!status->degraded || option_is_set(options, &accept_degraded_option));
 }
 
 /* Returns whether waiting may help. A daemon that is absent or silent may be starting; waiting
  * corrects no other error. */
-static bool is_worth_waiting(const struct options *options, enum code code, const cJSON *status)
+static bool is_worth_waiting(const struct options *options, enum code code,
+                             const struct status *status)
 {
 	if (code != CODE_OK)
 		return code != CODE_DENIED;
-	return !cJSON_IsFalse(json_get(status, "ok")) && !is_awaited(options, status);
+	return !is_refusal(status) && !is_awaited(options, status);
 }
 
 static enum exit_code wait_and_show(const struct options *options)
@@ -196,19 +191,19 @@ static enum exit_code wait_and_show(const struct options *options)
 	const struct control_request request = {
 	    .action = "status", .cluster = option_text(options, &option_cluster_name)};
 	const struct instant until = wait_deadline(options->timeout);
-	cJSON *status = NULL;
+	[[gnu::cleanup(cleanup_status)]] struct status *status = nullptr;
 	struct error error;
 	enum code code;
 
 	do {
-		cJSON_Delete(status);
+		cJSON *answer = nullptr;
+
 		code =
-		    client_query(options->run_dir, span_ms(ANSWER_MS), &request, &status, &error);
-		if (json_get(status, "roles") != NULL &&
-		    check_names(options, status) != EXIT_DONE) {
-			cJSON_Delete(status);
+		    client_query(options->run_dir, span_ms(ANSWER_MS), &request, &answer, &error);
+		decode_free(status);
+		status = status_take(answer);
+		if (status->members.count > 0 && check_names(options, status) != EXIT_DONE)
 			return EXIT_REFUSED;
-		}
 	} while (is_worth_waiting(options, code, status) && wait_again(until, POLL_MS));
 	enum exit_code result =
 	    code == CODE_OK ? show(options, status) : client_failed("status", &error);
@@ -223,7 +218,6 @@ static enum exit_code wait_and_show(const struct options *options)
 		                         "does not yet vote as configured"
 		                       : "the cluster has not become healthy in time");
 	}
-	cJSON_Delete(status);
 	return result;
 }
 
@@ -233,7 +227,7 @@ struct watching {
 	char failure[ERROR_TEXT_BYTES]; /* the last failure printed; "" after a status */
 };
 
-static bool show_next(void *context, cJSON *status)
+static bool show_next(void *context, struct status *status)
 {
 	struct watching *watching = context;
 
@@ -243,7 +237,7 @@ static bool show_next(void *context, cJSON *status)
 	(void)show(watching->options, status);
 	if (!watching->repaints && !watching->options->json)
 		(void)printf("\n");
-	cJSON_Delete(status);
+	decode_free(status);
 	return fflush(stdout) == 0; /* false: the reader has gone */
 }
 
@@ -267,11 +261,9 @@ static enum exit_code watch(const struct options *options)
 
 static enum exit_code watch_on_screen(const struct options *options)
 {
-	cJSON *last = status_screen_run(options);
-	const enum exit_code result = last == NULL ? EXIT_NOT_RUNNING : exit_code_of(last);
+	[[gnu::cleanup(cleanup_status)]] struct status *last = status_screen_run(options);
 
-	cJSON_Delete(last);
-	return result;
+	return last == NULL ? EXIT_NOT_RUNNING : exit_code_of(last);
 }
 
 /* Checks the names on the command line before a watch. Without a daemon they cannot be checked, and
@@ -279,16 +271,14 @@ static enum exit_code watch_on_screen(const struct options *options)
 static bool can_watch(const struct options *options)
 {
 	const struct control_request request = {.action = "status"};
-	cJSON *status = NULL;
+	cJSON *answer = nullptr;
 	struct error error;
 
 	if (options->operand_count > 0 || option_is_set(options, &option_cluster_name))
-		(void)client_query(options->run_dir, options->timeout, &request, &status, &error);
-	const bool can =
-	    json_get(status, "roles") == NULL || check_names(options, status) == EXIT_DONE;
+		(void)client_query(options->run_dir, options->timeout, &request, &answer, &error);
+	[[gnu::cleanup(cleanup_status)]] struct status *status = status_take(answer);
 
-	cJSON_Delete(status);
-	return can;
+	return status->members.count == 0 || check_names(options, status) == EXIT_DONE;
 }
 
 static enum exit_code run_status(const struct options *options)

@@ -36,11 +36,11 @@ struct screen {
 	uv_async_t news;
 	char typed[KEY_BYTES];
 
-	uv_mutex_t lock;    /* protects `next` and `error`, which the other thread writes */
-	cJSON *next;        /* owned; a status not yet shown, or NULL */
-	struct error error; /* CODE_OK while the daemon answers */
+	uv_mutex_t lock;     /* protects `next` and `error`, which the other thread writes */
+	struct status *next; /* owned; a status not yet shown, or NULL */
+	struct error error;  /* CODE_OK while the daemon answers */
 
-	cJSON *status; /* owned; the status shown, or NULL before the first */
+	struct status *status; /* owned; the status shown, or NULL before the first */
 	enum role_order order;
 	char chosen[NAME_BYTES]; /* the selected role */
 	bool is_open;            /* the selected role's details are shown */
@@ -50,12 +50,12 @@ struct screen {
 
 /* --- the thread that waits for the daemon */
 
-static bool take_status(void *context, cJSON *status)
+static bool take_status(void *context, struct status *status)
 {
 	struct screen *screen = context;
 
 	uv_mutex_lock(&screen->lock);
-	cJSON_Delete(screen->next);
+	decode_free(screen->next);
 	screen->next = status;
 	screen->error.code = CODE_OK;
 	uv_mutex_unlock(&screen->lock);
@@ -89,7 +89,7 @@ static int write_status(struct screen *screen, const struct error *error, const 
 		paint_text(paint, "\n");
 	} else if (!screen->is_open || !view_detail(screen->status, screen->chosen, paint)) {
 		view_overview(screen->status, paint);
-		return cJSON_GetArraySize(json_get(screen->status, "roles"));
+		return (int)screen->status->roles.count;
 	}
 	return 0;
 }
@@ -168,14 +168,14 @@ static void draw(struct screen *screen)
 static void on_news(uv_async_t *async)
 {
 	struct screen *screen = async->data;
-	cJSON *next;
+	struct status *next;
 
 	uv_mutex_lock(&screen->lock);
 	next = screen->next;
 	screen->next = NULL;
 	uv_mutex_unlock(&screen->lock);
 	if (next != NULL) {
-		cJSON_Delete(screen->status);
+		decode_free(screen->status);
 		screen->status = next;
 		role_order_apply(screen->status, screen->order);
 		if (screen->chosen[0] == '\0')
@@ -190,7 +190,7 @@ static void step(struct screen *screen, int by)
 {
 	if (screen->is_open)
 		screen->top = screen->top + by > 0 ? screen->top + by : 0;
-	else
+	else if (screen->status != NULL)
 		role_order_step(screen->status, screen->chosen, by);
 }
 
@@ -203,7 +203,8 @@ static void set_open(struct screen *screen, bool is_open)
 static void sort_again(struct screen *screen)
 {
 	screen->order = (screen->order + 1) % ROLE_ORDERS;
-	role_order_apply(screen->status, screen->order);
+	if (screen->status != NULL)
+		role_order_apply(screen->status, screen->order);
 }
 
 static void leave(struct screen *screen)
@@ -296,7 +297,7 @@ static bool open_screen(struct screen *screen)
 	       uv_thread_create(&thread, wait_for_daemon, screen) == 0;
 }
 
-cJSON *status_screen_run(const struct options *options)
+struct status *status_screen_run(const struct options *options)
 {
 	/* The screen is never freed, because the other thread uses it until the process exits. */
 	struct screen *screen = calloc(1, sizeof *screen);

@@ -5,12 +5,11 @@
  */
 #pragma once
 
-#include <cjson/cJSON.h>
-
 #include "daemon/main/options.h"
+#include "tools/status_types.h"
 
 /* Returns whether the terminal is interactive and supports the full-screen view. */
 bool status_screen_is_possible(void);
 /* Shows the screen until `q` or a signal. Returns the last status, which the caller frees, or NULL
  * if none arrived. */
-cJSON *status_screen_run(const struct options *options);
+struct status *status_screen_run(const struct options *options);

@@ -10,7 +10,9 @@
 #include <string.h>
 
 #include "config/text.h"
+#include "proto/base/count.h"
 #include "tools/client/document.h"
+#include "tools/client/turns.h"
 #include "tools/operate/copies.h"
 #include "tools/status/role_table.h"
 
@@ -34,74 +36,98 @@ enum {
 	SENTENCE_ROWS_LEAST = 3,
 };
 
-static const char *verdict_text(const cJSON *status)
+static const char *verdict_text(const struct status *status)
 {
-	if (!json_is(status, "healthy"))
+	if (!status->healthy)
 		return "NOT HEALTHY";
-	if (json_is(status, "single_point_of_failure"))
+	if (status->single_point_of_failure)
 		return "degraded: one more failure would be an outage";
-	return json_is(status, "degraded") ? "degraded" : "healthy";
+	return status->degraded ? "degraded" : "healthy";
 }
 
-static void print_title(const cJSON *status, const struct paint *paint)
+static void print_title(const struct status *status, const struct paint *paint)
 {
-	const cJSON *quorum = json_get(status, "quorum");
-	const bool healthy = json_is(status, "healthy"), degraded = json_is(status, "degraded");
-	const enum paint_colour colour = !healthy ? PAINT_BAD : degraded ? PAINT_WARN : PAINT_GOOD;
+	const enum paint_colour colour = !status->healthy   ? PAINT_BAD
+	                                 : status->degraded ? PAINT_WARN
+	                                                    : PAINT_GOOD;
 	char title[REST_BYTES], generation[VIEW_CELL_BYTES];
 
-	(void)snprintf(title, sizeof title, "cluster %s, seen by %s: %s",
-	               json_string(status, "cluster", "?"), json_string(status, "self", "?"),
-	               verdict_text(status));
+	(void)snprintf(title, sizeof title, "cluster %s, seen by %s: %s", status->cluster,
+	               status->self, verdict_text(status));
 	paint_rest(paint, colour, title, 0);
-	view_generation(status, generation);
+	view_generation(&status->generation, generation);
 	paint_text(paint, "%.0f of %.0f voters reachable, %.0f needed%s%s\n",
-	           json_double(quorum, "voters_heard"), json_double(quorum, "voters_total"),
-	           json_double(quorum, "votes_needed"), generation[0] != '\0' ? "; " : "",
-	           generation);
+	           status->quorum.voters_heard, status->quorum.voters_total,
+	           status->quorum.votes_needed, generation[0] != '\0' ? "; " : "", generation);
 }
 
-static bool is_plainly_up(const cJSON *member)
+/* Lists the member's flags that are set, separated by spaces. */
+static void list_flags(const struct status_member *member, char *out, size_t size)
 {
-	const char *state = json_string(member, "state", "?");
+	const struct {
+		bool is_set;
+		const char *word;
+	} flags[] = {
+	    {member->paused, "paused"},
+	    {member->relearning, "relearning"},
+	    {member->abstaining, "abstaining"},
+	    {member->leaving, "leaving"},
+	    {member->voters_differ, "voters_differ"},
+	    {member->config_differs, "config_differs"},
+	};
+
+	out[0] = '\0';
+	for (size_t i = 0; i < COUNT_OF(flags); i++)
+		if (flags[i].is_set)
+			text_append_item(out, size, " ", flags[i].word);
+}
+
+static bool is_plainly_up(const struct status_member *member)
+{
 	char flags[REST_BYTES];
 
-	view_flags(member, flags, sizeof flags);
-	return (strcmp(state, "up") == 0 || strcmp(state, "self") == 0) && flags[0] == '\0';
+	list_flags(member, flags, sizeof flags);
+	return turns_is_up(member) && flags[0] == '\0';
 }
 
-static int member_rows(const cJSON *members)
+static int member_rows(const struct status *status)
 {
-	const int count = cJSON_GetArraySize(members);
-	const cJSON *member;
 	int rows = 1; /* the row that counts the hidden members */
 
-	if (count <= MEMBERS_SHOWN)
-		return count;
-	cJSON_ArrayForEach(member, members) rows += !is_plainly_up(member);
+	if (status->members.count <= MEMBERS_SHOWN)
+		return (int)status->members.count;
+	FOR_EACH (member, status->members)
+		rows += !is_plainly_up(member);
 	return rows;
 }
 
 /* Returns how many lines the sentences may take without pushing a table row off the screen. */
-static int sentence_room(const cJSON *status, const struct paint *paint)
+static int sentence_room(const struct status *status, const struct paint *paint)
 {
-	const int room = paint->rows - FIXED_ROWS - member_rows(json_get(status, "members")) -
-	                 cJSON_GetArraySize(json_get(status, "roles")) -
-	                 copies_overview_rows(status);
+	const int room = paint->rows - FIXED_ROWS - member_rows(status) - (int)status->roles.count -
+	                 copies_overview_rows(status->json);
 
 	if (paint->rows == 0)
 		return INT_MAX;
 	return room > SENTENCE_ROWS_LEAST ? room : SENTENCE_ROWS_LEAST;
 }
 
-/* The lists of sentences in the status document, the most severe first. */
-static const struct {
-	const char *name;
-	enum paint_colour colour;
-	char mark;
-} lists[] = {
-    {"problems", PAINT_BAD, '!'}, {"risks", PAINT_WARN, '!'}, {"warnings", PAINT_PLAIN, '-'}};
-enum { LISTS = sizeof lists / sizeof lists[0] };
+/* The lists of sentences in the status, the most severe first. */
+enum severity { PROBLEMS, RISKS, WARNINGS, SEVERITIES };
+
+static struct text_list sentences_of(const struct status *status, enum severity severity)
+{
+	return severity == PROBLEMS ? status->problems
+	       : severity == RISKS  ? status->risks
+	                            : status->warnings;
+}
+
+static void print_sentence(const char *text, enum severity severity, const struct paint *paint)
+{
+	static const enum paint_colour colours[SEVERITIES] = {PAINT_BAD, PAINT_WARN, PAINT_PLAIN};
+
+	paint_sentence(paint, colours[severity], severity == WARNINGS ? '-' : '!', text);
+}
 
 /* Returns whether the character can be part of a name or a path. */
 static bool is_in_word(char c)
@@ -124,104 +150,109 @@ static bool mentions(const char *text, const char *name)
 	return false;
 }
 
-/* Whether the sentence is about this role or member, or about a resource of the role. */
-static bool is_about(const char *text, const cJSON *subject)
+/* Whether the sentence is about the role or member `name`, or about one of its resources. */
+static bool is_about(const char *text, const char *name, struct status_role_resource_list resources)
 {
-	const cJSON *resource;
-
-	cJSON_ArrayForEach(resource, json_get(subject, "resources"))
-	{
-		if (mentions(text, json_string(resource, "name", "?")))
+	FOR_EACH (resource, resources)
+		if (mentions(text, resource->name))
 			return true;
-	}
-	return mentions(text, json_string(subject, "name", "?"));
+	return mentions(text, name);
 }
 
 /* Prints what is wrong with a role or member, or soon could be. The exit code covers the whole
  * cluster, so the reasons for it are printed too if they lie elsewhere. */
-static void view_sentences_about(const cJSON *status, const cJSON *subject,
-                                 const struct paint *paint)
+static void print_sentences_about(const struct status *status, const char *name,
+                                  struct status_role_resource_list resources,
+                                  const struct paint *paint)
 {
-	const size_t worst = json_is(status, "healthy") ? 1 : 0;
-	const cJSON *reasons = json_get(status, lists[worst].name), *item;
-	bool is_explained = cJSON_GetArraySize(reasons) == 0;
+	const enum severity worst = status->healthy ? RISKS : PROBLEMS;
+	const struct text_list reasons = sentences_of(status, worst);
+	bool is_explained = reasons.count == 0;
 
-	for (size_t i = 0; i < LISTS; i++) {
-		cJSON_ArrayForEach(item, json_get(status, lists[i].name))
-		{
-			const char *text = cJSON_GetStringValue(item);
-
-			if (!is_about(text, subject))
+	for (enum severity severity = 0; severity < SEVERITIES; severity++) {
+		FOR_EACH (text, sentences_of(status, severity)) {
+			if (!is_about(*text, name, resources))
 				continue;
-			paint_sentence(paint, lists[i].colour, lists[i].mark, text);
-			is_explained |= i == worst;
+			print_sentence(*text, severity, paint);
+			is_explained |= severity == worst;
 		}
 	}
 	if (is_explained)
 		return;
 	paint_text(paint, "the cluster is %s\n", verdict_text(status));
-	cJSON_ArrayForEach(item, reasons) paint_sentence(
-	    paint, lists[worst].colour, lists[worst].mark, cJSON_GetStringValue(item));
+	FOR_EACH (text, reasons)
+		print_sentence(*text, worst, paint);
 }
 
 /* Prints as many sentences as there is room for, and then how many are left out. */
-static void print_sentences(const cJSON *status, const struct paint *paint)
+static void print_sentences(const struct status *status, const struct paint *paint)
 {
-	int room = sentence_room(status, paint), left = 0;
-	const cJSON *item;
+	int room = sentence_room(status, paint);
+	int left = (int)(status->problems.count + status->risks.count + status->warnings.count);
 
-	for (size_t i = 0; i < LISTS; i++)
-		left += cJSON_GetArraySize(json_get(status, lists[i].name));
-	for (size_t i = 0; i < LISTS; i++) {
-		cJSON_ArrayForEach(item, json_get(status, lists[i].name))
-		{
-			const char *text = cJSON_GetStringValue(item);
-
-			room -= paint_lines(paint, text);
+	for (enum severity severity = 0; severity < SEVERITIES; severity++) {
+		FOR_EACH (text, sentences_of(status, severity)) {
+			room -= paint_lines(paint, *text);
 			/* Stop when the screen is full, and keep one line for the count of the
 			 * sentences left out. */
 			if (room < (left > 1 ? 1 : 0)) {
 				paint_text(paint, "- and %d more: failoverd status --json\n", left);
 				return;
 			}
-			paint_sentence(paint, lists[i].colour, lists[i].mark, text);
+			print_sentence(*text, severity, paint);
 			left--;
 		}
 	}
 }
 
-static void print_member(const cJSON *member, const struct paint *paint)
+/* Describes the health of a passive witness: "answers in 3 ms", or what is wrong. */
+static void describe_store(const struct status_member *member, char out[REST_BYTES])
 {
-	const cJSON *paths = json_get(member, "paths"), *path;
-	const char *state = json_string(member, "state", "?");
-	const bool is_up = strcmp(state, "up") == 0 || strcmp(state, "self") == 0;
-	char seen[VIEW_CELL_BYTES], heard[VIEW_CELL_BYTES] = "-", flags[REST_BYTES / 2],
-				    notes[REST_BYTES];
+	const struct status_member_witness *store = &member->witness;
+	const bool votes = member->votes && !member->abstaining;
+	char took[VIEW_CELL_BYTES];
+
+	view_optional_ms(store->took_ms, took);
+	if (store->health == STATUS_MEMBER_WITNESS_HEALTH_GOOD)
+		(void)snprintf(out, REST_BYTES, "answers in %s%s", took,
+		               !votes                       ? "; no vote"
+		               : store->needed_by.count > 0 ? "; needed now"
+		                                            : "");
+	else
+		(void)snprintf(out, REST_BYTES, "%s",
+		               member->votes ? store->health_text : "not read; no vote");
+}
+
+static void print_member(const struct status_member *member, const struct paint *paint)
+{
+	const bool is_up = turns_is_up(member);
+	char seen[VIEW_CELL_BYTES], heard[VIEW_CELL_BYTES] = "-";
+	char flags[REST_BYTES / 2], notes[REST_BYTES];
+	const int paths = (int)member->paths.count;
 	int count = 0;
 
-	view_ms(json_get(member, "age_ms"), seen);
-	cJSON_ArrayForEach(path, paths) count += json_is(path, "heard");
-	if (cJSON_GetArraySize(paths) > 0)
-		(void)snprintf(heard, sizeof heard, "%d/%d", count, cJSON_GetArraySize(paths));
-	view_flags(member, flags, sizeof flags);
-	(void)snprintf(notes, sizeof notes, "%s%s%s", json_is(member, "votes") ? "" : "no-vote",
-	               json_is(member, "votes") || flags[0] == '\0' ? "" : " ", flags);
+	view_optional_ms(member->age_ms, seen);
+	FOR_EACH (path, member->paths)
+		count += path->heard;
+	if (paths > 0)
+		(void)snprintf(heard, sizeof heard, "%d/%d", count, paths);
+	list_flags(member, flags, sizeof flags);
+	(void)snprintf(notes, sizeof notes, "%s%s%s", member->votes ? "" : "no-vote",
+	               member->votes || flags[0] == '\0' ? "" : " ", flags);
 	if (view_is_passive(member))
-		view_store(member, notes, sizeof notes);
-	paint_cell(paint, PAINT_PLAIN, json_string(member, "name", "?"), MEMBER_WIDTH);
-	paint_cell(paint, PAINT_PLAIN, json_string(member, "kind", "?"), KIND_WIDTH);
-	paint_cell(paint, is_up ? PAINT_GOOD : PAINT_BAD, state, STATE_WIDTH);
+		describe_store(member, notes);
+	paint_cell(paint, PAINT_PLAIN, member->name, MEMBER_WIDTH);
+	paint_cell(paint, PAINT_PLAIN, member->kind_text, KIND_WIDTH);
+	paint_cell(paint, is_up ? PAINT_GOOD : PAINT_BAD, member->state_text, STATE_WIDTH);
 	paint_cell(paint, PAINT_PLAIN, seen, SEEN_WIDTH);
-	paint_cell(paint, count < cJSON_GetArraySize(paths) ? PAINT_WARN : PAINT_PLAIN, heard,
-	           PATHS_WIDTH);
+	paint_cell(paint, count < paths ? PAINT_WARN : PAINT_PLAIN, heard, PATHS_WIDTH);
 	paint_rest(paint, view_is_passive(member) && is_up ? PAINT_PLAIN : PAINT_WARN, notes,
 	           MEMBER_WIDTH + KIND_WIDTH + STATE_WIDTH + SEEN_WIDTH + PATHS_WIDTH + 5);
 }
 
-static void print_members(const cJSON *status, const struct paint *paint)
+static void print_members(const struct status *status, const struct paint *paint)
 {
-	const cJSON *members = json_get(status, "members"), *member;
-	const bool all = cJSON_GetArraySize(members) <= MEMBERS_SHOWN;
+	const bool all = status->members.count <= MEMBERS_SHOWN;
 	int hidden = 0;
 
 	paint_text(paint, "\n");
@@ -231,8 +262,7 @@ static void print_members(const cJSON *status, const struct paint *paint)
 	paint_cell(paint, PAINT_HEAD, "SEEN", SEEN_WIDTH);
 	paint_cell(paint, PAINT_HEAD, "PATHS", PATHS_WIDTH);
 	paint_rest(paint, PAINT_HEAD, "NOTES", 0);
-	cJSON_ArrayForEach(member, members)
-	{
+	FOR_EACH (member, status->members) {
 		if (all || !is_plainly_up(member))
 			print_member(member, paint);
 		else
@@ -242,12 +272,12 @@ static void print_members(const cJSON *status, const struct paint *paint)
 		paint_text(paint, "%d %s up\n", hidden, hidden == 1 ? "member is" : "members are");
 }
 
-void view_overview(const cJSON *status, const struct paint *paint)
+void view_overview(const struct status *status, const struct paint *paint)
 {
 	print_title(status, paint);
 	print_sentences(status, paint);
 	print_members(status, paint);
-	copies_print_overview(status, paint);
+	copies_print_overview(status->json, paint);
 	role_table_print(status, paint);
 }
 
@@ -263,162 +293,145 @@ enum {
 
 /* Returns the text after "ready", which gives the node's place in the daemon's ranking. `is_later`
  * means that the role lists the node after the next owner. */
-static const char *rank_of(const cJSON *role, const cJSON *node, bool is_later, bool is_quarantined)
+static const char *rank_of(const struct status_role *role, const struct status_role_node *node,
+                           bool is_later, bool is_quarantined)
 {
-	if (json_equals(role, "next", json_string(node, "member", NULL)))
+	if (strcmp(role->next, node->member) == 0)
 		return ", would acquire the role next";
-	if (!json_is(node, "ready") || json_string(node, "no_takeover", NULL) != NULL ||
-	    json_double(node, "failures") > 0)
+	if (!node->ready || text_is_set(node->no_takeover) || node->failures > 0)
 		return "";
-	if (json_string(role, "next", NULL) == NULL)
+	if (!text_is_set(role->next))
 		return ", but might not get the role: see `failoverd what-if`";
 	if (is_quarantined)
 		return ", but only as a last resort";
-	if (cJSON_IsNull(json_get(node, "penalty")))
+	if (!node->penalty.is_known)
 		return ", but its ranking probes have no result yet";
-	if (json_double(node, "penalty") >
-	    json_double(view_node(role, json_string(role, "next", "")), "penalty"))
+	if (node->penalty.value > view_node(role, role->next)->penalty.value)
 		return ", but ranked lower because of its penalty for failing probes";
 	return is_later ? ", but comes later in the role's list of nodes"
 	                : ", but ranked lower because of another role";
 }
 
-static void print_node(const cJSON *status, const cJSON *role, const cJSON *node, bool is_later,
+static void print_node(const struct status *status, const struct status_role *role,
+                       const struct status_role_node *node, bool is_later,
                        const struct paint *paint)
 {
-	const char *name = json_string(node, "member", "?"),
-		   *detail = json_string(node, "detail", "");
-	const bool owns = json_equals(role, "owner", name), ready = json_is(node, "ready");
-	const bool takes_over = ready && json_string(node, "no_takeover", NULL) == NULL;
+	const bool owns = strcmp(role->owner, node->member) == 0;
+	const bool takes_over = node->ready && !text_is_set(node->no_takeover);
 	const long quarantine_ms =
-	    (long)json_double(json_named(json_get(status, "members"), name), "quarantine_ms");
-	char text[TEXT_BYTES], failed[2 * VIEW_CELL_BYTES] = "",
-					  quarantine[2 * VIEW_CELL_BYTES] = "";
+	    (long)status_member_named(&status->members, node->member)->quarantine_ms;
+	char text[TEXT_BYTES];
 
-	if (json_double(node, "failures") > 0)
-		(void)snprintf(failed, sizeof failed, ", failed %.0f time%s",
-		               json_double(node, "failures"),
-		               json_double(node, "failures") == 1 ? "" : "s");
-	if (json_double(node, "penalty") > 0)
-		text_append(failed, sizeof failed, ", penalty %.0f", json_double(node, "penalty"));
+	(void)snprintf(text, sizeof text, "%s%s",
+	               owns          ? "owner"
+	               : takes_over  ? "ready"
+	               : node->ready ? "ready for a planned move, but not for a failover"
+	                             : "not ready: ",
+	               owns || node->ready ? "" : text_or(node->reason, "?"));
+	if (text_is_set(node->detail))
+		text_append(text, sizeof text, " (%s)", node->detail);
+	if (node->failures > 0)
+		text_append(text, sizeof text, ", failed %.0f time%s", node->failures,
+		            node->failures == 1 ? "" : "s");
+	if (node->penalty.value > 0)
+		text_append(text, sizeof text, ", penalty %.0f", node->penalty.value);
+	if (!owns)
+		text_append(text, sizeof text, "%s",
+		            rank_of(role, node, is_later, quarantine_ms > 0));
 	if (quarantine_ms > 0)
-		(void)snprintf(quarantine, sizeof quarantine, "; in quarantine for another %lds",
-		               (quarantine_ms + 999) / 1000);
-	(void)snprintf(text, sizeof text, "%s%s%s%s%s%s%s%s",
-	               owns         ? "owner"
-	               : takes_over ? "ready"
-	               : ready      ? "ready for a planned move, but not for a failover"
-	                            : "not ready: ",
-	               owns || ready ? "" : json_string(node, "reason", "?"),
-	               detail[0] != '\0' ? " (" : "", detail, detail[0] != '\0' ? ")" : "", failed,
-	               owns ? "" : rank_of(role, node, is_later, quarantine_ms > 0), quarantine);
+		text_append(text, sizeof text, "; in quarantine for another %lds",
+		            (quarantine_ms + 999) / 1000);
 	paint_text(paint, "  ");
-	paint_cell(paint, PAINT_PLAIN, name, NAME_WIDTH);
+	paint_cell(paint, PAINT_PLAIN, node->member, NAME_WIDTH);
 	paint_rest(paint,
-	           (owns || takes_over) && json_double(node, "penalty") <= 0 ? PAINT_GOOD
-	                                                                     : PAINT_WARN,
-	           text, NAME_WIDTH + 3);
+	           (owns || takes_over) && node->penalty.value <= 0 ? PAINT_GOOD : PAINT_WARN, text,
+	           NAME_WIDTH + 3);
 }
 
-static void print_nodes(const cJSON *status, const cJSON *role, const struct paint *paint)
+static void print_nodes(const struct status *status, const struct status_role *role,
+                        const struct paint *paint)
 {
-	const cJSON *node;
 	bool is_later = false;
 
 	paint_text(paint, "\n"
 	                  "nodes, in the order in which the role lists them\n");
-	cJSON_ArrayForEach(node, json_get(role, "nodes"))
-	{
+	FOR_EACH (node, role->nodes) {
 		print_node(status, role, node, is_later, paint);
-		is_later |= json_equals(role, "next", json_string(node, "member", NULL));
+		is_later |= strcmp(role->next, node->member) == 0;
 	}
 }
 
-static void print_kernel(const cJSON *kernel, const struct paint *paint)
+static void print_kernel(const struct status_role_kernel *kernel, const struct paint *paint)
 {
-	const char *error = json_string(kernel, "gate_error", NULL);
-	const char *release = json_string(kernel, "release", NULL);
-	const cJSON *filter = json_get(json_get(kernel, "fallback"), "filter");
-
-	if (!cJSON_IsObject(kernel))
+	if (!kernel->is_present)
 		return;
-	paint_text(paint, "packet gate %s", json_string(kernel, "gate", "?"));
-	if (error != NULL)
-		paint_text(paint, " (%s)", error);
+	paint_text(paint, "packet gate %s", kernel->gate);
+	if (text_is_set(kernel->gate_error))
+		paint_text(paint, " (%s)", kernel->gate_error);
 	else
-		paint_text(paint, ", %.0f packets dropped", json_double(kernel, "dropped"));
-	if (release != NULL)
-		paint_text(paint, "; release_mode = %s here", release);
-	if (filter != NULL)
-		paint_text(paint, "; address filter %s", json_string(filter, "state", "?"));
-	paint_text(paint, "; addresses %s\n",
-	           json_is(kernel, "lifetime") ? "expire" : "do not expire");
+		paint_text(paint, ", %.0f packets dropped", kernel->dropped);
+	if (text_is_set(kernel->release))
+		paint_text(paint, "; release_mode = %s here", kernel->release);
+	if (kernel->fallback.filter.is_present)
+		paint_text(paint, "; address filter %s", kernel->fallback.filter.state);
+	paint_text(paint, "; addresses %s\n", kernel->lifetime ? "expire" : "do not expire");
 }
 
-/* Returns a column width that fits every resource name. Names of addresses often differ only at
- * their ends, so none is cut. */
-static int name_width(const cJSON *resources)
+/* Widens the column of names to fit this one. Names of addresses often differ only at their ends,
+ * so none is cut. */
+static void widen(int *width, const char *name)
 {
-	const cJSON *resource;
-	int width = NAME_WIDTH;
+	const int length = (int)strnlen(name, NAME_BYTES);
 
-	cJSON_ArrayForEach(resource, resources)
-	{
-		const int length = (int)strnlen(json_string(resource, "name", ""), NAME_BYTES);
-
-		width = length > width ? length : width;
-	}
-	return width;
+	*width = length > *width ? length : *width;
 }
 
-static void print_resource(const cJSON *resource, int width, const struct paint *paint)
+static void print_resource(const struct status_resource *resource, int width,
+                           const struct paint *paint)
 {
-	const bool failed = json_equals(resource, "state", "failed");
+	const bool failed = strcmp(resource->state, "failed") == 0;
 	char pid[VIEW_CELL_BYTES] = "-", restarts[VIEW_CELL_BYTES], detail[TEXT_BYTES];
 	char last[VIEW_CELL_BYTES], longest[VIEW_CELL_BYTES], stop[3 * VIEW_CELL_BYTES] = "";
 	char wait[VIEW_CELL_BYTES], action[2 * VIEW_CELL_BYTES] = "";
 
-	if (cJSON_IsNumber(json_get(resource, "pid")))
-		(void)snprintf(pid, sizeof pid, "%.0f", json_double(resource, "pid"));
-	(void)snprintf(restarts, sizeof restarts, "%.0f", json_double(resource, "restarts"));
-	if (cJSON_IsNumber(json_get(resource, "stop_longest_ms"))) {
-		view_ms(json_get(resource, "stop_last_ms"), last);
-		view_ms(json_get(resource, "stop_longest_ms"), longest);
+	if (resource->pid.is_known)
+		(void)snprintf(pid, sizeof pid, "%.0f", resource->pid.value);
+	(void)snprintf(restarts, sizeof restarts, "%.0f", resource->restarts);
+	if (resource->stop_longest_ms.is_known) {
+		view_optional_ms(resource->stop_last_ms, last);
+		view_ms(resource->stop_longest_ms.value, longest);
 		(void)snprintf(stop, sizeof stop, "(last stop took %s, longest %s) ", last,
 		               longest);
 	}
-	view_ms(json_get(resource, "action_in_ms"), wait);
-	if (cJSON_IsString(json_get(resource, "action")))
-		(void)snprintf(action, sizeof action, "(%.8s in %s) ",
-		               json_string(resource, "action", ""), wait);
+	view_optional_ms(resource->action_in_ms, wait);
+	if (text_is_set(resource->action))
+		(void)snprintf(action, sizeof action, "(%.8s in %s) ", resource->action, wait);
 	(void)snprintf(detail, sizeof detail, "%s%s%s%s%s", action,
-	               json_is(resource, "gated") ? "(gated) " : "",
-	               cJSON_IsFalse(json_get(resource, "critical")) ? "(not critical) " : "", stop,
-	               json_string(resource, "detail", ""));
+	               resource->gated ? "(gated) " : "",
+	               resource->critical ? "" : "(not critical) ", stop, resource->detail);
 	paint_text(paint, "  ");
-	paint_cell(paint, PAINT_PLAIN, json_string(resource, "name", "?"), width);
-	paint_cell(paint, PAINT_PLAIN, json_string(resource, "type", "?"), TYPE_WIDTH);
-	paint_cell(paint, failed ? PAINT_BAD : PAINT_PLAIN, json_string(resource, "state", "?"),
-	           DETAIL_STATE_WIDTH);
+	paint_cell(paint, PAINT_PLAIN, resource->name, width);
+	paint_cell(paint, PAINT_PLAIN, resource->type, TYPE_WIDTH);
+	paint_cell(paint, failed ? PAINT_BAD : PAINT_PLAIN, resource->state, DETAIL_STATE_WIDTH);
 	paint_cell(paint, PAINT_PLAIN, pid, NUMBER_WIDTH);
 	paint_cell(paint, PAINT_PLAIN, restarts, NUMBER_WIDTH);
 	paint_rest(paint, PAINT_PLAIN, detail,
 	           width + TYPE_WIDTH + DETAIL_STATE_WIDTH + 2 * NUMBER_WIDTH + 7);
 }
 
-static void print_resources(const cJSON *status, const char *role, const struct paint *paint)
+static void print_resources(const struct status *status, const char *role,
+                            const struct paint *paint)
 {
-	const int width = name_width(json_get(status, "resources"));
-	const cJSON *resource;
+	int width = NAME_WIDTH;
 	bool any = false;
 
-	cJSON_ArrayForEach(resource, json_get(status, "resources"))
-	{
-		if (!json_equals(resource, "role", role))
+	FOR_EACH (resource, status->resources)
+		widen(&width, resource->name);
+	FOR_EACH (resource, status->resources) {
+		if (strcmp(resource->role, role) != 0)
 			continue;
 		if (!any) {
-			paint_text(paint, "\nresources on %s\n  ",
-			           json_string(status, "self", "?"));
+			paint_text(paint, "\nresources on %s\n  ", status->self);
 			paint_cell(paint, PAINT_HEAD, "RESOURCE", width);
 			paint_cell(paint, PAINT_HEAD, "TYPE", TYPE_WIDTH);
 			paint_cell(paint, PAINT_HEAD, "STATE", DETAIL_STATE_WIDTH);
@@ -431,264 +444,276 @@ static void print_resources(const cJSON *status, const char *role, const struct 
 	}
 }
 
-/* Prints a table of resources as other members report them. `key` is the JSON field for the column
- * headed `head`. */
-static void print_reported(const cJSON *list, const char *head, const char *key,
-                           const struct paint *paint)
-{
-	const int width = name_width(list);
-	const cJSON *resource;
+/* A resource as another member reports it. */
+struct reported {
+	const char *name, *type_or_node, *state;
+	struct optional_number since_ms;
+	const char *detail;
+};
 
+static void print_reported_head(const char *type_or_node, int width, const struct paint *paint)
+{
+	paint_text(paint, "  ");
 	paint_cell(paint, PAINT_HEAD, "RESOURCE", width);
-	paint_cell(paint, PAINT_HEAD, head, TYPE_WIDTH);
+	paint_cell(paint, PAINT_HEAD, type_or_node, TYPE_WIDTH);
 	paint_cell(paint, PAINT_HEAD, "STATE", DETAIL_STATE_WIDTH);
 	paint_cell(paint, PAINT_HEAD, "SINCE", NUMBER_WIDTH);
 	paint_rest(paint, PAINT_HEAD, "DETAIL", 0);
-	cJSON_ArrayForEach(resource, list)
-	{
-		const char *state = json_string(resource, "state", "unknown");
-		const bool failed = strcmp(state, "failed") == 0;
-		char since[VIEW_CELL_BYTES];
-
-		view_ms(json_get(resource, "since_ms"), since);
-		paint_text(paint, "  ");
-		paint_cell(paint, PAINT_PLAIN, json_string(resource, "name", "?"), width);
-		paint_cell(paint, PAINT_PLAIN, json_string(resource, key, "?"), TYPE_WIDTH);
-		paint_cell(paint, failed ? PAINT_BAD : PAINT_PLAIN, state, DETAIL_STATE_WIDTH);
-		paint_cell(paint, PAINT_PLAIN, since, NUMBER_WIDTH);
-		paint_rest(paint, PAINT_PLAIN, json_string(resource, "detail", ""),
-		           width + TYPE_WIDTH + DETAIL_STATE_WIDTH + NUMBER_WIDTH + 6);
-	}
 }
 
-static void print_owner(const cJSON *role, const struct paint *paint)
+static void print_reported(struct reported row, int width, const struct paint *paint)
 {
-	const char *owner = json_string(role, "owner", NULL);
+	const bool failed = strcmp(row.state, "failed") == 0;
+	char since[VIEW_CELL_BYTES];
 
-	if (owner != NULL)
-		paint_text(paint, "%s on %s%s", json_string(role, "phase", "?"), owner,
-		           json_is(role, "placed") ? ", moved there by an operator" : "");
+	view_optional_ms(row.since_ms, since);
+	paint_text(paint, "  ");
+	paint_cell(paint, PAINT_PLAIN, row.name, width);
+	paint_cell(paint, PAINT_PLAIN, row.type_or_node, TYPE_WIDTH);
+	paint_cell(paint, failed ? PAINT_BAD : PAINT_PLAIN, text_or(row.state, "unknown"),
+	           DETAIL_STATE_WIDTH);
+	paint_cell(paint, PAINT_PLAIN, since, NUMBER_WIDTH);
+	paint_rest(paint, PAINT_PLAIN, row.detail,
+	           width + TYPE_WIDTH + DETAIL_STATE_WIDTH + NUMBER_WIDTH + 6);
+}
+
+static void print_resources_of_owner(const struct status_role *role, const struct paint *paint)
+{
+	int width = NAME_WIDTH;
+
+	FOR_EACH (item, role->resources)
+		widen(&width, item->name);
+	paint_text(paint, "\nresources on %s, as reported by that node\n",
+	           text_or(role->owner, "?"));
+	print_reported_head("TYPE", width, paint);
+	FOR_EACH (item, role->resources)
+		print_reported((struct reported){item->name, item->type, item->state,
+		                                 item->since_ms, item->detail},
+		               width, paint);
+}
+
+static void print_instances(const struct status_role *role, const struct paint *paint)
+{
+	int width = NAME_WIDTH;
+
+	FOR_EACH (item, role->instances)
+		widen(&width, item->name);
+	paint_text(paint, "\nresources on every node\n");
+	print_reported_head("NODE", width, paint);
+	FOR_EACH (item, role->instances)
+		print_reported((struct reported){item->name, item->member, item->state,
+		                                 item->since_ms, item->detail},
+		               width, paint);
+}
+
+static void print_owner(const struct status_role *role, const struct paint *paint)
+{
+	if (text_is_set(role->owner))
+		paint_text(paint, "%s on %s%s", role->phase_text, role->owner,
+		           role->placed ? ", moved there by an operator" : "");
 	else
 		paint_text(paint, "%s",
-		           json_is(role, "owner_unknown") ? "owner unknown: no quorum here"
-		                                          : "no owner");
+		           role->owner_unknown ? "owner unknown: no quorum here" : "no owner");
 }
 
-/* Returns whether the role lists this member. Any other member runs nothing of the role, and has no
- * address to silence. */
-static bool may_own(const cJSON *status, const cJSON *role)
-{
-	return view_node(role, json_string(status, "self", "")) != NULL;
-}
-
-static void print_rehearsed(const cJSON *rehearsed, const struct paint *paint)
+static void print_rehearsed(const struct status_role_rehearsed *rehearsed,
+                            const struct paint *paint)
 {
 	enum { HOUR = 3600, DAY = 24 * HOUR };
-	const double seconds = json_double(rehearsed, "seconds_ago");
+	const double seconds = rehearsed->seconds_ago.value;
 
-	if (!cJSON_IsObject(rehearsed))
+	if (!rehearsed->is_present)
 		return;
 	paint_text(paint, "rehearsed ");
 	if (seconds < DAY)
 		paint_text(paint, "within the last %.0f h", seconds / HOUR + 1);
 	else
 		paint_text(paint, "%.0f days ago", seconds / DAY);
-	paint_text(paint, ", longest outage %.0f ms\n", json_double(rehearsed, "longest_ms"));
+	paint_text(paint, ", longest outage %.0f ms\n", rehearsed->longest_ms.value);
 }
 
-static void print_addresses(const cJSON *role, const struct paint *paint)
+/* Prints this member's part in the role's lease. */
+static void print_lease(const struct status_role *role, const struct paint *paint)
 {
-	const cJSON *item;
-
-	cJSON_ArrayForEach(item, json_get(role, "addresses"))
-	    paint_text(paint, "address %s\n", cJSON_IsString(item) ? item->valuestring : "?");
-	cJSON_ArrayForEach(item, json_get(role, "names"))
-	    paint_text(paint, "name %s\n", cJSON_IsString(item) ? item->valuestring : "?");
-}
-
-static void print_role(const cJSON *status, const cJSON *role, const struct paint *paint)
-{
-	const cJSON *vote = json_get(role, "vote");
-	const bool stopped = json_equals(role, "wanted", "stopped");
 	char span[VIEW_CELL_BYTES];
 
-	paint_text(paint, "role %s: ", json_string(role, "name", "?"));
-	print_owner(role, paint);
-	paint_text(paint, "%s; epoch %s\n", stopped ? "; stopped by an operator" : "",
-	           json_string(role, "epoch_text", "unknown"));
-	view_sentences_about(status, role, paint);
-	print_addresses(role, paint);
-	if (strcmp(json_string(role, "claim", "none"), "none") != 0) {
-		view_ms(json_get(role, "lease_left_ms"), span);
+	if (text_is_set(role->claim_text) && role->claim != STATUS_ROLE_CLAIM_NONE) {
+		view_ms(role->lease_left_ms, span);
 		paint_text(paint, "this node's claim on the role: %s, lease %s left\n",
-		           json_string(role, "claim", "?"), span);
+		           role->claim_text, span);
 	}
-	view_ms(json_get(vote, "promised_ms"), span);
-	if (cJSON_IsString(json_get(vote, "holder")))
+	view_ms(role->vote.promised_ms, span);
+	if (text_is_set(role->vote.holder))
 		paint_text(paint, "vote of this member: promised to node %s for another %s\n",
-		           json_string(vote, "holder", "?"), span);
+		           role->vote.holder, span);
 	else
 		paint_text(paint, "vote of this member: free, not promised to any node\n");
-	if (cJSON_IsNumber(json_get(role, "retry_in_ms"))) {
-		view_ms(json_get(role, "retry_in_ms"), span);
+	if (role->retry_in_ms.is_known) {
+		view_ms(role->retry_in_ms.value, span);
 		paint_text(paint, "this node tries the role again in %s\n", span);
 	}
-	if (may_own(status, role))
-		print_kernel(json_get(role, "kernel"), paint);
-	if (cJSON_IsString(json_get(role, "owner")))
-		paint_text(paint, "if %s fails: %s\n", json_string(role, "owner", "?"),
-		           json_string(role, "next", "no other node can acquire it"));
-	print_rehearsed(json_get(role, "rehearsed"), paint);
+}
+
+static void print_role(const struct status *status, const struct status_role *role,
+                       const struct paint *paint)
+{
+	const bool stopped = role->wanted == STATUS_ROLE_WANTED_STOPPED;
+
+	paint_text(paint, "role %s: ", role->name);
+	print_owner(role, paint);
+	paint_text(paint, "%s; epoch %s\n", stopped ? "; stopped by an operator" : "",
+	           text_or(role->epoch_text, "unknown"));
+	print_sentences_about(status, role->name, role->resources, paint);
+	FOR_EACH (address, role->addresses)
+		paint_text(paint, "address %s\n", *address);
+	FOR_EACH (name, role->names)
+		paint_text(paint, "name %s\n", *name);
+	print_lease(role, paint);
+	/* A member that the role does not list has no address to silence. */
+	if (view_node(role, status->self)->is_present)
+		print_kernel(&role->kernel, paint);
+	if (text_is_set(role->owner))
+		paint_text(paint, "if %s fails: %s\n", role->owner,
+		           text_or(role->next, "no other node can acquire it"));
+	print_rehearsed(&role->rehearsed, paint);
 	print_nodes(status, role, paint);
-	copies_print(role, paint);
-	print_resources(status, json_string(role, "name", "?"), paint);
-	if (cJSON_GetArraySize(json_get(role, "resources")) > 0 &&
-	    !json_equals(role, "owner", json_string(status, "self", ""))) {
-		paint_text(paint,
-		           "\n"
-		           "resources on %s, as reported by that node\n"
-		           "  ",
-		           json_string(role, "owner", "?"));
-		print_reported(json_get(role, "resources"), "TYPE", "type", paint);
-	}
-	if (json_get(role, "instances") != NULL) {
-		paint_text(paint, "\nresources on every node\n  ");
-		print_reported(json_get(role, "instances"), "NODE", "member", paint);
-	}
+	copies_print(role->json, paint);
+	print_resources(status, role->name, paint);
+	if (role->resources.count > 0 && strcmp(role->owner, status->self) != 0)
+		print_resources_of_owner(role, paint);
+	if (role->instances.count > 0)
+		print_instances(role, paint);
 }
 
 /* --- a member */
 
-static void print_refused(const cJSON *of, const struct paint *paint)
+static void print_refused(const cJSON *refused, const struct paint *paint)
 {
-	const cJSON *refused = json_get(of, "refused"), *item;
+	const cJSON *item;
 
 	if (refused == NULL || refused->child == NULL)
 		return;
 	paint_text(paint, "refused datagrams:");
-	cJSON_ArrayForEach(item, refused)(void) printf(" %s %.0f", item->string, item->valuedouble);
+	cJSON_ArrayForEach(item, refused)
+	{
+		paint_text(paint, " %s %.0f", item->string, item->valuedouble);
+	}
 	paint_text(paint, "\n");
 }
 
-static void print_path(const cJSON *path, const struct paint *paint)
+static void print_path(const struct status_member_path *path, const struct paint *paint)
 {
-	const bool heard = json_is(path, "heard");
-	char seen[VIEW_CELL_BYTES], rtt[VIEW_CELL_BYTES] = "-", errors[TEXT_BYTES / 2] = "",
-				    text[TEXT_BYTES];
+	char seen[VIEW_CELL_BYTES], rtt[VIEW_CELL_BYTES] = "-", text[TEXT_BYTES];
 
-	view_ms(json_get(path, "age_ms"), seen);
-	if (cJSON_IsNumber(json_get(path, "rtt_us")))
-		(void)snprintf(rtt, sizeof rtt, "%.2f ms", json_double(path, "rtt_us") / 1000);
-	if (cJSON_IsString(json_get(path, "why_down")))
-		(void)snprintf(errors, sizeof errors, "  down here");
-	else if (json_double(path, "send_errors") > 0)
-		(void)snprintf(errors, sizeof errors, "  send errors %.0f (%s)",
-		               json_double(path, "send_errors"),
-		               json_string(path, "send_error", "?"));
-	(void)snprintf(
-	    text, sizeof text, "path %s -> %s%s%s  seen %s  rtt %s  lost in %.0f %% out %.0f %%%s",
-	    json_string(path, "here", "?"), json_string(path, "there", "?"),
-	    cJSON_IsString(json_get(path, "endpoint")) ? " at " : "",
-	    json_string(path, "endpoint", ""), seen, rtt, json_double(path, "loss_in_percent"),
-	    json_double(path, "loss_out_percent"), errors);
-	paint_sentence(paint, heard ? PAINT_PLAIN : PAINT_BAD, ' ', text);
+	view_optional_ms(path->age_ms, seen);
+	if (path->rtt_us.is_known)
+		(void)snprintf(rtt, sizeof rtt, "%.2f ms", path->rtt_us.value / 1000);
+	(void)snprintf(text, sizeof text,
+	               "path %s -> %s%s%s  seen %s  rtt %s  lost in %.0f %% out %.0f %%",
+	               text_or(path->here, "?"), text_or(path->there, "?"),
+	               text_is_set(path->endpoint) ? " at " : "", path->endpoint, seen, rtt,
+	               path->loss_in_percent, path->loss_out_percent);
+	if (text_is_set(path->why_down))
+		text_append(text, sizeof text, "  down here");
+	else if (path->send_errors > 0)
+		text_append(text, sizeof text, "  send errors %.0f (%s)", path->send_errors,
+		            text_or(path->send_error, "?"));
+	paint_sentence(paint, path->heard ? PAINT_PLAIN : PAINT_BAD, ' ', text);
 }
 
-static void print_watchdog(const cJSON *watchdog, const struct paint *paint)
+static void print_watchdog(const struct status_watchdog *watchdog, const struct paint *paint)
 {
-	const bool armed = json_is(watchdog, "armed");
+	const bool armed = watchdog->armed;
 	char timeout[VIEW_CELL_BYTES], fed[VIEW_CELL_BYTES];
 
-	view_ms(json_get(watchdog, "timeout_ms"), timeout);
-	view_ms(json_get(watchdog, "fed_ms"), fed);
-	paint_text(paint, "watchdog        %s", json_string(watchdog, "use", "?"));
-	if (cJSON_IsString(json_get(watchdog, "error")))
-		paint_text(paint, ", cannot be used: %s", json_string(watchdog, "error", ""));
-	else if (cJSON_IsString(json_get(watchdog, "device")))
-		paint_text(paint, ", %s (%s) with a timeout of %s, %s",
-		           json_string(watchdog, "device", "?"),
-		           json_string(watchdog, "identity", "?"), timeout,
+	view_optional_ms(watchdog->timeout_ms, timeout);
+	view_optional_ms(watchdog->fed_ms, fed);
+	paint_text(paint, "watchdog        %s", watchdog->use);
+	if (text_is_set(watchdog->error))
+		paint_text(paint, ", cannot be used: %s", watchdog->error);
+	else if (text_is_set(watchdog->device))
+		paint_text(paint, ", %s (%s) with a timeout of %s, %s", watchdog->device,
+		           text_or(watchdog->identity, "?"), timeout,
 		           armed ? "armed, fed " : "not armed: no role here needs it");
 	paint_text(paint, "%s%s\n", armed ? fed : "", armed ? " ago" : "");
 }
 
 /* Prints what a member knows only about itself: watchdog, escalation and pauses. */
-static void print_self(const cJSON *status, const struct paint *paint)
+static void print_self(const struct status *status, const struct paint *paint)
 {
-	const cJSON *escalation = json_get(status, "escalation"),
-		    *pauses = json_get(status, "pauses");
+	const struct status_escalation *escalation = &status->escalation;
 	char last[VIEW_CELL_BYTES], longest[VIEW_CELL_BYTES];
 
-	view_ms(json_get(pauses, "last_ms"), last);
-	view_ms(json_get(pauses, "longest_ms"), longest);
-	print_watchdog(json_get(status, "watchdog"), paint);
-	paint_text(paint, "escalation      %s", json_string(escalation, "means", "?"));
-	if (cJSON_IsString(json_get(escalation, "last_at")))
-		paint_text(paint, ", last at %s: %s", json_string(escalation, "last_at", ""),
-		           json_string(escalation, "last_why", ""));
-	paint_text(paint, "\npauses          %.0f", json_double(pauses, "count"));
-	if (json_double(pauses, "count") > 0)
+	view_ms(status->pauses.last_ms, last);
+	view_ms(status->pauses.longest_ms, longest);
+	print_watchdog(&status->watchdog, paint);
+	paint_text(paint, "escalation      %s", text_or(escalation->means, "?"));
+	if (text_is_set(escalation->last_at))
+		paint_text(paint, ", last at %s: %s", escalation->last_at, escalation->last_why);
+	paint_text(paint, "\npauses          %.0f", status->pauses.count);
+	if (status->pauses.count > 0)
 		paint_text(paint, ", the last one lasted %s, the longest %s", last, longest);
 	paint_text(paint, "\n");
 }
 
-static void print_store(const cJSON *store, const struct paint *paint)
+static void print_store(const struct status_member_witness *store, const struct paint *paint)
 {
-	const cJSON *role;
+	const cJSON *holder;
 	char took[VIEW_CELL_BYTES], took_99[VIEW_CELL_BYTES];
 
-	if (!cJSON_IsObject(store))
+	if (!store->is_present)
 		return;
-	view_ms(json_get(store, "took_ms"), took);
-	view_ms(json_get(store, "took_99_ms"), took_99);
-	paint_text(paint, "%s %s: %s; the last answer took %s, 99th percentile %s\n",
-	           json_string(store, "type", "?"), json_string(store, "path", "?"),
-	           json_string(store, "health", "?"), took, took_99);
-	cJSON_ArrayForEach(role, json_get(store, "holders"))
-	    paint_text(paint, "role %s: this witness has given its vote to node %s\n", role->string,
-	               cJSON_IsString(role) ? role->valuestring : "?");
-	cJSON_ArrayForEach(role, json_get(store, "needed_by")) paint_text(
-	    paint,
-	    "this node needs the witness's vote to keep role %s: too few other members answer\n",
-	    cJSON_GetStringValue(role));
+	view_optional_ms(store->took_ms, took);
+	view_optional_ms(store->took_99_ms, took_99);
+	paint_text(paint, "%s %s: %s; the last answer took %s, 99th percentile %s\n", store->type,
+	           text_or(store->path, "?"), store->health_text, took, took_99);
+	cJSON_ArrayForEach(holder, store->holders)
+	{
+		paint_text(paint, "role %s: this witness has given its vote to node %s\n",
+		           holder->string, cJSON_IsString(holder) ? holder->valuestring : "?");
+	}
+	FOR_EACH (role, store->needed_by)
+		paint_text(paint,
+		           "this node needs the witness's vote to keep role %s: too few other "
+		           "members answer\n",
+		           *role);
 }
 
-static void print_member_detail(const cJSON *status, const cJSON *member, const struct paint *paint)
+static void print_member_detail(const struct status *status, const struct status_member *member,
+                                const struct paint *paint)
 {
-	const cJSON *path;
 	char seen[VIEW_CELL_BYTES], flags[TEXT_BYTES];
 
-	view_ms(json_get(member, "age_ms"), seen);
-	view_flags(member, flags, sizeof flags);
-	paint_text(paint, "%s %s: %s%s%s%s%s; incarnation %.0f\n", json_string(member, "kind", "?"),
-	           json_string(member, "name", "?"), json_string(member, "state", "?"),
-	           cJSON_IsNumber(json_get(member, "age_ms")) ? ", heard " : "",
-	           cJSON_IsNumber(json_get(member, "age_ms")) ? seen : "",
-	           cJSON_IsNumber(json_get(member, "age_ms")) ? " ago" : "",
-	           json_is(member, "votes") ? "" : ", no vote", json_double(member, "incarnation"));
+	view_optional_ms(member->age_ms, seen);
+	list_flags(member, flags, sizeof flags);
+	paint_text(paint, "%s %s: %s", member->kind_text, member->name, member->state_text);
+	if (member->age_ms.is_known)
+		paint_text(paint, ", heard %s ago", seen);
+	paint_text(paint, "%s; incarnation %.0f\n", member->votes ? "" : ", no vote",
+	           member->incarnation);
 	if (flags[0] != '\0')
 		paint_text(paint, "%s\n", flags);
-	if (cJSON_IsNumber(json_get(member, "clock_off_ms")))
+	if (member->clock_off_ms.is_known)
 		paint_text(paint,
 		           "failoverd %s, clock offset %+.1f s from the median of all members\n",
-		           json_string(member, "version", "?"),
-		           json_double(member, "clock_off_ms") / 1000);
-	view_sentences_about(status, member, paint);
-	cJSON_ArrayForEach(path, json_get(member, "paths")) print_path(path, paint);
-	print_store(json_get(member, "witness"), paint);
-	print_refused(member, paint);
-	if (json_equals(member, "state", "self"))
+		           text_or(member->version, "?"), member->clock_off_ms.value / 1000);
+	print_sentences_about(status, member->name, (struct status_role_resource_list){}, paint);
+	FOR_EACH (path, member->paths)
+		print_path(path, paint);
+	print_store(&member->witness, paint);
+	print_refused(member->refused, paint);
+	if (member->state == STATUS_MEMBER_STATE_SELF)
 		print_self(status, paint);
 }
 
-bool view_detail(const cJSON *status, const char *name, const struct paint *paint)
+bool view_detail(const struct status *status, const char *name, const struct paint *paint)
 {
-	const cJSON *role = json_named(json_get(status, "roles"), name);
-	const cJSON *member = json_named(json_get(status, "members"), name);
+	const struct status_role *role = status_role_named(&status->roles, name);
+	const struct status_member *member = status_member_named(&status->members, name);
 
-	if (role != NULL)
+	if (role->is_present)
 		print_role(status, role, paint);
-	if (member != NULL)
+	if (member->is_present)
 		print_member_detail(status, member, paint);
-	return role != NULL || member != NULL;
+	return role->is_present || member->is_present;
 }

@@ -5,11 +5,10 @@
  */
 #pragma once
 
-#include <cjson/cJSON.h>
-
 #include "tools/client/paint.h"
+#include "tools/status_types.h"
 
 /* Prints the overview: first what is wrong, then a line for each member and each role. */
-void view_overview(const cJSON *status, const struct paint *paint);
+void view_overview(const struct status *status, const struct paint *paint);
 /* Prints everything about the role or member called `name`. Returns false if there is neither. */
-bool view_detail(const cJSON *status, const char *name, const struct paint *paint);
+bool view_detail(const struct status *status, const char *name, const struct paint *paint);

@@ -299,7 +299,7 @@ struct web {
 	bool is_lost; /* the daemon is lost, and that has been logged */
 };
 
-static bool take_status(void *context, cJSON *status)
+static bool take_status(void *context, struct status *status)
 {
 	struct web *web = context;
 

@@ -6,11 +6,14 @@
 #include "tools/web/metrics.h"
 
 #include <ctype.h>
+#include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "proto/base/count.h"
 #include "tools/client/document.h"
+#include "tools/client/turns.h"
 
 /* The document's units, and their factors to the base units of Prometheus. */
 enum unit { ONE, MS, US, PERCENT };
@@ -34,271 +37,253 @@ enum scope {
 	OF_RESOURCES
 };
 
-/* For each scope, which objects of the document yield a sample, and with which labels. They are the
- * objects of a list, or of an inner list in each of those objects. */
+/* For each scope, the type of the sampled objects and the names of their labels. */
 static const struct {
-	const char *list, *label, *key; /* NULL means the document itself, without labels */
-	const char *inner; /* the inner list; if NULL, a second label comes from the same object */
-	const char *inner_label; /* NULL if there is only one label */
-	/* if NULL, the label is the inner object's name, or its position from 1 */
-	const char *inner_key;
+	const struct decode_type *type; /* nullptr if the sampled value is a number itself */
+	const char *labels[2];
 } scopes[] = {
-    [OF_THIS] = {NULL, NULL, NULL, NULL, NULL, NULL},
-    [OF_MEMBERS] = {"members", "member", "name", NULL, NULL, NULL},
-    [OF_PATHS] = {"members", "member", "name", "paths", "path", NULL},
-    [OF_REFUSALS] = {"members", "member", "name", "refused", "reason", NULL},
-    [OF_ROLES] = {"roles", "role", "name", NULL, NULL, NULL},
-    [OF_PHASES] = {"roles", "role", "name", NULL, "phase", NULL},
-    [OF_TAKEOVERS] = {"roles", "role", "name", NULL, "member", "taken_over_from"},
-    [OF_NODES] = {"roles", "role", "name", "nodes", "member", "member"},
-    [OF_OWNED] = {"roles", "role", "name", "resources", "resource", "name"},
-    [OF_COPIES] = {"roles", "role", "name", "replication.copies", "member", "member"},
-    [OF_RESOURCES] = {"resources", "role", "role", NULL, "resource", "name"},
+    [OF_THIS] = {&status_type, {}},
+    [OF_MEMBERS] = {&status_member_type, {"member"}},
+    [OF_PATHS] = {&status_member_path_type, {"member", "path"}},
+    [OF_REFUSALS] = {nullptr, {"member", "reason"}},
+    [OF_ROLES] = {&status_role_type, {"role"}},
+    [OF_PHASES] = {&status_role_type, {"role", "phase"}},
+    [OF_TAKEOVERS] = {&status_role_type, {"role", "member"}},
+    [OF_NODES] = {&status_role_node_type, {"role", "member"}},
+    [OF_OWNED] = {&status_role_resource_type, {"role", "resource"}},
+    [OF_COPIES] = {&status_role_replication_copy_type, {"role", "member"}},
+    [OF_RESOURCES] = {&status_resource_type, {"role", "resource"}},
 };
 
+/* The sampled object and the objects around it. Those that the scope lacks are nullptr. */
 struct sample {
-	const cJSON *object, *above; /* the sampled object, and the object that contains it */
-	const char *labels[2];       /* unused labels are NULL */
-	const char *values[2];
+	const struct status *status;
+	const struct status_member *member;
+	const struct status_role *role;
+	const struct status_role_replication_copy *copy;
+	const char *second_label;
 };
 
 struct metric {
 	enum scope scope;
 	const char *name;
 	const char *help;
-	/* The field to sample: a number, a boolean, a list that is counted, or a text that is
-	 * compared with `word`. A dot selects an inner object. If NULL, `value` computes the
-	 * sample. */
-	const char *member;
+	/* The offset of the sampled field in the scope's type: a number, a boolean, a list that is
+	 * counted, or a text that is compared with `word`. */
+	size_t field;
 	enum unit unit;
 	const char *word;
-	bool (*value)(const struct sample *sample);
+	bool (*value)(const struct sample *sample); /* computes the sample in place of `field` */
 };
 
 static bool peer_is_up(const struct sample *sample)
 {
-	const char *state = json_string(sample->object, "state", "");
-
-	return strcmp(state, "up") == 0 || strcmp(state, "self") == 0;
+	return turns_is_up(sample->member);
 }
 
 static bool is_owner(const struct sample *sample)
 {
-	return strcmp(json_string(sample->above, "owner", ""), sample->values[1]) == 0;
+	return strcmp(sample->role->owner, sample->second_label) == 0;
 }
 
 static bool is_in_phase(const struct sample *sample)
 {
-	const bool is_unknown = json_is(sample->object, "owner_unknown");
-
-	return !is_unknown &&
-	       strcmp(json_string(sample->object, "phase", "down"), sample->values[1]) == 0;
+	return !sample->role->owner_unknown &&
+	       strcmp(text_or(sample->role->phase_text, "down"), sample->second_label) == 0;
 }
 
 static bool role_is_up(const struct sample *sample)
 {
-	return json_equals(sample->object, "phase", "up");
+	return sample->role->phase == STATUS_ROLE_PHASE_UP;
 }
 
 static bool is_in_maintenance(const struct sample *sample)
 {
-	return view_in_maintenance(sample->object);
+	return view_in_maintenance(sample->role);
 }
 
 static bool cannot_store(const struct sample *sample)
 {
-	return cJSON_IsString(json_get(sample->object, "state_error"));
+	return text_is_set(sample->status->state_error);
 }
 
 static bool is_in_sync(const struct sample *sample)
 {
-	return json_equals(sample->object, "state", "primary") ||
-	       json_equals(sample->object, "state", "in-sync");
+	return copy_is_in_sync(sample->copy);
 }
 
 static bool is_disarmed(const struct sample *sample)
 {
-	return cJSON_IsObject(json_get(sample->object, "maintenance"));
+	return sample->status->maintenance.is_present;
 }
 
 static bool is_planned(const struct sample *sample)
 {
-	return cJSON_IsString(json_get(sample->object, "planned"));
+	return text_is_set(sample->role->planned_text);
 }
 
 static bool lacks_leader(const struct sample *sample)
 {
-	const char *name =
-	    json_string(sample->object, "with", json_string(sample->object, "with_replica", NULL));
+	const char *name = text_or(sample->role->with, sample->role->with_replica);
 
-	return name != NULL &&
-	       !json_equals(json_named(json_get(sample->above, "roles"), name), "phase", "up");
+	return text_is_set(name) &&
+	       status_role_named(&sample->status->roles, name)->phase != STATUS_ROLE_PHASE_UP;
 }
 
-static bool is_among(const cJSON *list, const cJSON *sentence)
+static bool has_unplanned(const struct status *status, struct text_list sentences)
 {
-	const cJSON *item;
-
-	cJSON_ArrayForEach(item, list)
-	{
-		if (cJSON_Compare(item, sentence, true))
+	FOR_EACH (sentence, sentences)
+		if (!text_list_has(&status->planned, *sentence))
 			return true;
-	}
-	return false;
-}
-
-static bool has_unplanned(const cJSON *status, const char *list)
-{
-	const cJSON *sentence;
-
-	cJSON_ArrayForEach(sentence, json_get(status, list))
-	{
-		if (!is_among(json_get(status, "planned"), sentence))
-			return true;
-	}
 	return false;
 }
 
 static bool has_unplanned_findings(const struct sample *sample)
 {
-	return has_unplanned(sample->object, "problems") || has_unplanned(sample->object, "risks");
+	const struct status *status = sample->status;
+
+	return has_unplanned(status, status->problems) || has_unplanned(status, status->risks);
 }
 
 /* A name that ends in _total is a counter, every other one a gauge. */
 static const struct metric metrics[] = {
     {OF_THIS, "failoverd_healthy",
-     "1 if the cluster has a quorum, and every role that should run is up.", .member = "healthy"},
+     "1 if the cluster has a quorum, and every role that should run is up.",
+     .field = offsetof(struct status, healthy)},
     {OF_THIS, "failoverd_degraded",
      "1 if the cluster is healthy, but the status has a finding that needs attention.",
-     .member = "degraded"},
+     .field = offsetof(struct status, degraded)},
     {OF_THIS, "failoverd_single_point_of_failure", "1 if one more failure would cause an outage.",
-     .member = "single_point_of_failure"},
+     .field = offsetof(struct status, single_point_of_failure)},
     {OF_THIS, "failoverd_unplanned_findings",
      "1 if the status has a problem or risk that is not due to planned work.",
      .value = has_unplanned_findings},
     {OF_THIS, "failoverd_only_giving_way",
      "1 if roles are down, but only to make room for roles of higher priority.",
-     .member = "only_giving_way"},
+     .field = offsetof(struct status, only_giving_way)},
     {OF_THIS, "failoverd_quorum", "1 if this member reaches a majority of the voters.",
-     .member = "quorum.seen"},
+     .field = offsetof(struct status, quorum.seen)},
     {OF_THIS, "failoverd_voters", "Number of voting members in the cluster.",
-     .member = "quorum.voters_total"},
+     .field = offsetof(struct status, quorum.voters_total)},
     {OF_THIS, "failoverd_voters_reachable",
      "Number of voters that this member reaches, including itself.",
-     .member = "quorum.voters_heard"},
+     .field = offsetof(struct status, quorum.voters_heard)},
     {OF_THIS, "failoverd_votes_needed", "Number of votes needed for a majority.",
-     .member = "quorum.votes_needed"},
+     .field = offsetof(struct status, quorum.votes_needed)},
     {OF_THIS, "failoverd_voters_spare",
      "How many more voters can fail before the cluster loses its quorum.",
-     .member = "generation.spare"},
+     .field = offsetof(struct status, generation.spare)},
     {OF_THIS, "failoverd_voters_generation",
      "Number of changes to the set of voting members since quorum was last forced.",
-     .member = "generation.number"},
+     .field = offsetof(struct status, generation.number)},
     {OF_THIS, "failoverd_voters_forced", "How often an operator has forced quorum.",
-     .member = "generation.forced"},
+     .field = offsetof(struct status, generation.forced)},
     {OF_THIS, "failoverd_voters_open",
      "0 while the new set of voters cannot vote yet after quorum was forced, otherwise 1.",
-     .member = "generation.open"},
+     .field = offsetof(struct status, generation.open)},
     {OF_THIS, "failoverd_voters_differ",
      "1 if the current voting members differ from those in the configuration.",
-     .member = "file_voters_differ"},
+     .field = offsetof(struct status, file_voters_differ)},
     {OF_THIS, "failoverd_voters_change_accepted",
      "Number of voters that have accepted the pending change to the set of voting members.",
-     .member = "generation.change.accepted"},
+     .field = offsetof(struct status, generation.change.accepted)},
     {OF_THIS, "failoverd_voters_force_contested",
      "1 if a forced quorum is contested, and takes effect only when all members have joined it.",
-     .member = "generation.contested"},
+     .field = offsetof(struct status, generation.contested)},
     {OF_THIS, "failoverd_joining",
      "1 while this member is joining the cluster, and has no vote until it hears the voters.",
-     .member = "generation.joining"},
+     .field = offsetof(struct status, generation.joining)},
     {OF_THIS, "failoverd_maintenance",
      "1 if failover is suspended in the whole cluster for maintenance.", .value = is_disarmed},
     {OF_THIS, "failoverd_promise_seconds",
      "Minimum time between the loss of a role's owner and a takeover by another node.",
-     .member = "timing.promise_ms", .unit = MS},
+     .field = offsetof(struct status, timing.promise_ms), .unit = MS},
     {OF_THIS, "failoverd_uptime_seconds", "Time since the daemon was started.",
-     .member = "uptime_ms", .unit = MS},
+     .field = offsetof(struct status, uptime_ms), .unit = MS},
     {OF_THIS, "failoverd_worker_starts_total",
      "How often the guard process has started the daemon's worker process.",
-     .member = "guard.worker_starts"},
+     .field = offsetof(struct status, guard.worker_starts)},
     {OF_THIS, "failoverd_pauses_total",
      "How often the daemon stalled because the operating system scheduled it late.",
-     .member = "pauses.count"},
+     .field = offsetof(struct status, pauses.count)},
     {OF_THIS, "failoverd_pause_longest_seconds",
      "The longest stall during which the operating system did not schedule the daemon.",
-     .member = "pauses.longest_ms", .unit = MS},
+     .field = offsetof(struct status, pauses.longest_ms), .unit = MS},
     {OF_THIS, "failoverd_state_error",
      "1 if this member cannot write its state file, and so grants no votes.",
      .value = cannot_store},
     {OF_THIS, "failoverd_log_lines_lost_total",
      "Number of log lines that were dropped because the log's destination was too slow.",
-     .member = "log_lines_lost"},
+     .field = offsetof(struct status, log_lines_lost)},
     {OF_THIS, "failoverd_watchdog_armed",
      "1 if a watchdog device is armed to reset this host when the daemon hangs.",
-     .member = "watchdog.armed"},
+     .field = offsetof(struct status, watchdog.armed)},
 
     {OF_MEMBERS, "failoverd_member_up",
      "1 if this host and the member receive each other's heartbeats.", .value = peer_is_up},
     {OF_MEMBERS, "failoverd_member_heartbeat_age_seconds",
-     "Time since the last heartbeat of the member.", .member = "age_ms", .unit = MS},
+     "Time since the last heartbeat of the member.",
+     .field = offsetof(struct status_member, age_ms), .unit = MS},
     {OF_MEMBERS, "failoverd_member_votes", "1 if the member currently has a vote.",
-     .member = "votes"},
+     .field = offsetof(struct status_member, votes)},
     {OF_MEMBERS, "failoverd_member_relearning",
      "1 if the member has lost its state file, and does not vote until it has recovered its state.",
-     .member = "relearning"},
+     .field = offsetof(struct status_member, relearning)},
     {OF_MEMBERS, "failoverd_member_abstaining",
      "1 if the member currently abstains: it grants no new votes for leases.",
-     .member = "abstaining"},
+     .field = offsetof(struct status_member, abstaining)},
     {OF_MEMBERS, "failoverd_member_disk_fails", "1 if the member cannot write its state file.",
-     .member = "disk_fails"},
+     .field = offsetof(struct status_member, disk_fails)},
     {OF_MEMBERS, "failoverd_member_witness_refuses",
      "1 if the member cannot write to the storage of the passive witness.",
-     .member = "witness_refuses"},
+     .field = offsetof(struct status_member, witness_refuses)},
     {OF_MEMBERS, "failoverd_member_strays",
      "Number of resources that run on the member although it does not own their role.",
-     .member = "strays"},
+     .field = offsetof(struct status_member, strays)},
     {OF_MEMBERS, "failoverd_member_paused", "1 if the member is paused, and so acquires no roles.",
-     .member = "paused"},
+     .field = offsetof(struct status_member, paused)},
     {OF_MEMBERS, "failoverd_member_config_differs",
-     "1 if the member's configuration differs from this host's.", .member = "config_differs"},
+     "1 if the member's configuration differs from this host's.",
+     .field = offsetof(struct status_member, config_differs)},
 
     {OF_MEMBERS, "failoverd_witness_healthy",
      "1 if the storage of the passive witness has the expected identity and answers in time.",
-     .member = "witness.health", .word = "good"},
+     .field = offsetof(struct status_member, witness.health), .word = "good"},
     {OF_MEMBERS, "failoverd_witness_answer_seconds",
      "Response time of the last request to the storage of the passive witness.",
-     .member = "witness.took_ms", .unit = MS},
+     .field = offsetof(struct status_member, witness.took_ms), .unit = MS},
     {OF_MEMBERS, "failoverd_witness_answer_age_seconds",
      "Time since the storage of the passive witness last answered.",
-     .member = "witness.answered_ms", .unit = MS},
+     .field = offsetof(struct status_member, witness.answered_ms), .unit = MS},
     {OF_MEMBERS, "failoverd_witness_needed",
      "Number of roles that this node owns only because of the passive witness's vote.",
-     .member = "witness.needed_by"},
+     .field = offsetof(struct status_member, witness.needed_by)},
 
     {OF_PATHS, "failoverd_path_up", "1 if the member's heartbeats arrive on this network path.",
-     .member = "heard"},
+     .field = offsetof(struct status_member_path, heard)},
     {OF_PATHS, "failoverd_path_heartbeat_age_seconds",
-     "Time since the last heartbeat arrived on this network path.", .member = "age_ms", .unit = MS},
+     "Time since the last heartbeat arrived on this network path.",
+     .field = offsetof(struct status_member_path, age_ms), .unit = MS},
     {OF_PATHS, "failoverd_path_round_trip_seconds",
-     "Round-trip time of a heartbeat and its answer on this network path.", .member = "rtt_us",
-     .unit = US},
+     "Round-trip time of a heartbeat and its answer on this network path.",
+     .field = offsetof(struct status_member_path, rtt_us), .unit = US},
     {OF_PATHS, "failoverd_path_loss_in_ratio",
      "Fraction of the datagrams from the other member that are lost on this network path.",
-     .member = "loss_in_percent", .unit = PERCENT},
+     .field = offsetof(struct status_member_path, loss_in_percent), .unit = PERCENT},
     {OF_PATHS, "failoverd_path_loss_out_ratio",
      "Fraction of the datagrams to the other member that are lost on this network path.",
-     .member = "loss_out_percent", .unit = PERCENT},
+     .field = offsetof(struct status_member_path, loss_out_percent), .unit = PERCENT},
     {OF_PATHS, "failoverd_path_send_errors_total",
      "Number of datagrams that this host could not send on this network path.",
-     .member = "send_errors"},
+     .field = offsetof(struct status_member_path, send_errors)},
     {OF_REFUSALS, "failoverd_refused_datagrams_total",
      "Number of received datagrams that were refused, by sender and reason; unknown senders have "
      "no member label.",
-     .member = NULL},
+     .unit = ONE},
 
     {OF_ROLES, "failoverd_role_wanted",
-     "1 if the role should run, that is, no operator has stopped it.", .member = "wanted",
-     .word = "started"},
+     "1 if the role should run, that is, no operator has stopped it.",
+     .field = offsetof(struct status_role, wanted), .word = "started"},
     {OF_ROLES, "failoverd_role_up", "1 if the role has an owner and is up on that node.",
      .value = role_is_up},
     {OF_PHASES, "failoverd_role_phase",
@@ -314,60 +299,61 @@ static const struct metric metrics[] = {
      .value = lacks_leader},
     {OF_TAKEOVERS, "failoverd_role_takeover_age_seconds",
      "Time since this node took the role over from a failed or unreachable member.",
-     .member = "taken_over_ms", .unit = MS},
+     .field = offsetof(struct status_role, taken_over_ms), .unit = MS},
     {OF_OWNED, "failoverd_role_resource_up",
-     "1 if the resource is up on the node that owns its role.", .member = "state", .word = "up"},
+     "1 if the resource is up on the node that owns its role.",
+     .field = offsetof(struct status_role_resource, state), .word = "up"},
     {OF_ROLES, "failoverd_role_owner_unknown",
      "1 if the role may be owned by a node that this member cannot reach.",
-     .member = "owner_unknown"},
+     .field = offsetof(struct status_role, owner_unknown)},
     {OF_ROLES, "failoverd_role_epoch", "The epoch of the role, which grows with each new owner.",
-     .member = "epoch"},
+     .field = offsetof(struct status_role, epoch)},
     {OF_ROLES, "failoverd_role_lease_left_seconds",
      "Time until this member's lease on the role expires; 0 when it has none.",
-     .member = "lease_left_ms", .unit = MS},
+     .field = offsetof(struct status_role, lease_left_ms), .unit = MS},
     {OF_NODES, "failoverd_role_owner", "1 for the node that owns the role, 0 for the others.",
      .value = is_owner},
     {OF_NODES, "failoverd_role_ready", "1 if the node is ready to own the role now.",
-     .member = "ready"},
+     .field = offsetof(struct status_role_node, ready)},
     {OF_NODES, "failoverd_role_failures", "Number of recent failures of the role on the node.",
-     .member = "failures"},
+     .field = offsetof(struct status_role_node, failures)},
     {OF_NODES, "failoverd_role_penalty",
      "Sum of the weights of the role's probes that fail on the node; the role prefers the node "
      "with the lowest sum.",
-     .member = "penalty"},
+     .field = offsetof(struct status_role_node, penalty)},
     {OF_NODES, "failoverd_role_may_still_run",
      "1 if the role may still run on the node: its lease has expired, but nothing proves that it "
      "stopped.",
-     .member = "may_still_run"},
+     .field = offsetof(struct status_role_node, may_still_run)},
 
     {OF_ROLES, "failoverd_role_copies_in_sync",
      "Number of copies of the role's replicated data that are in sync, including the primary.",
-     .member = "replication.in_sync"},
+     .field = offsetof(struct status_role, replication.in_sync)},
     {OF_ROLES, "failoverd_role_copies_wanted",
      "Number of copies of the role's replicated data that should be in sync, including the "
      "primary.",
-     .member = "replication.wanted"},
+     .field = offsetof(struct status_role, replication.wanted)},
     {OF_ROLES, "failoverd_role_writes_wait",
      "1 while writes on the primary are blocked, waiting for a missing replica.",
-     .member = "replication.writes_wait"},
+     .field = offsetof(struct status_role, replication.writes_wait)},
     {OF_COPIES, "failoverd_copy_in_sync",
      "1 if the replicated data on the member is the primary, or in sync with the primary.",
      .value = is_in_sync},
     {OF_COPIES, "failoverd_copy_lag_seconds",
      "Replication lag: how many seconds the replica on the member is behind the primary.",
-     .member = "lag_ms", .unit = MS},
+     .field = offsetof(struct status_role_replication_copy, lag_ms), .unit = MS},
     {OF_COPIES, "failoverd_copy_lag_bytes",
      "Replication lag: how many bytes the replica on the member has yet to confirm.",
-     .member = "lag_bytes"},
+     .field = offsetof(struct status_role_replication_copy, lag_bytes)},
     {OF_COPIES, "failoverd_copy_archiving_fails",
      "1 if WAL archiving of the database on this node fails or is stuck.",
-     .member = "archiving_fails"},
+     .field = offsetof(struct status_role_replication_copy, archiving_fails)},
 
     {OF_RESOURCES, "failoverd_resource_up", "1 if the resource is up on this host.",
-     .member = "state", .word = "up"},
+     .field = offsetof(struct status_resource, state), .word = "up"},
     {OF_RESOURCES, "failoverd_resource_restarts_total",
      "How often the resource was restarted on this host since its role came up here.",
-     .member = "restarts"},
+     .field = offsetof(struct status_resource, restarts)},
 };
 
 /* Appends a label, escaping newlines, quotation marks and backslashes in its value. */
@@ -383,23 +369,19 @@ static void add_label(struct buffer *buffer, const char *name, const char *value
 	buffer_add(buffer, "\"");
 }
 
-/* Returns the object's member at `path`, which is "name" or "outer.inner". */
-static const cJSON *find_member(const cJSON *object, const char *path)
-{
-	const char *point = strchr(path, '.');
-	char outer[32];
-
-	if (point == NULL)
-		return json_get(object, path);
-	(void)snprintf(outer, sizeof outer, "%.*s", (int)(point - path), path);
-	return find_member(json_get(object, outer), point + 1);
-}
+/* Writes the samples of one metric. */
+struct writer {
+	struct buffer *buffer;
+	const struct metric *metric;
+	struct sample sample;
+};
 
 /* Returns false if the value is unknown. */
-static bool find_value(const struct metric *metric, const struct sample *sample, double *value)
+static bool find_value(const struct metric *metric, const struct sample *sample,
+                       const cJSON *object, double *value)
 {
-	const cJSON *item =
-	    metric->member == NULL ? sample->object : find_member(sample->object, metric->member);
+	const struct decode_type *type = scopes[metric->scope].type;
+	const cJSON *item = type == nullptr ? object : decode_source(type, object, metric->field);
 
 	if (metric->value != NULL)
 		*value = metric->value(sample);
@@ -416,75 +398,88 @@ static bool find_value(const struct metric *metric, const struct sample *sample,
 	return true;
 }
 
-static void add_sample(struct buffer *buffer, const struct metric *metric,
-                       const struct sample *sample)
+/* Writes the sample of `object`. `first` and `second` are the values of the scope's labels. */
+static void add_sample(struct writer *writer, const cJSON *object, const char *first,
+                       const char *second)
 {
+	const char *const *labels = scopes[writer->metric->scope].labels;
+	const char *const values[] = {first, second};
 	double value;
 	char mark = '{';
 
-	if (!find_value(metric, sample, &value))
+	writer->sample.second_label = second;
+	if (!find_value(writer->metric, &writer->sample, object, &value))
 		return;
-	buffer_add(buffer, "%s", metric->name);
-	for (unsigned i = 0; i < 2; i++) {
-		if (sample->labels[i] == NULL)
-			continue;
-		buffer_add(buffer, "%c", mark);
-		add_label(buffer, sample->labels[i], sample->values[i]);
+	buffer_add(writer->buffer, "%s", writer->metric->name);
+	for (size_t i = 0; i < COUNT_OF(values) && labels[i] != nullptr; i++) {
+		buffer_add(writer->buffer, "%c", mark);
+		add_label(writer->buffer, labels[i], values[i]);
 		mark = ',';
 	}
-	buffer_add(buffer, "%s %.15g\n", mark == ',' ? "}" : "", value);
+	buffer_add(writer->buffer, "%s %.15g\n", mark == ',' ? "}" : "", value);
 }
 
-static void add_phases(struct buffer *buffer, const struct metric *metric, struct sample *sample)
+static void add_refusals(struct writer *writer, const char *member, const cJSON *refused)
+{
+	const cJSON *count;
+
+	cJSON_ArrayForEach(count, refused)
+	{
+		add_sample(writer, count, member, count->string != nullptr ? count->string : "");
+	}
+}
+
+static void add_member(struct writer *writer, const struct status_member *member)
+{
+	const enum scope scope = writer->metric->scope;
+
+	writer->sample.member = member;
+	if (scope == OF_MEMBERS)
+		add_sample(writer, member->json, member->name, "");
+	if (scope == OF_REFUSALS)
+		add_refusals(writer, member->name, member->refused);
+	for (size_t i = 0; scope == OF_PATHS && i < member->paths.count; i++) {
+		char number[16];
+
+		(void)snprintf(number, sizeof number, "%u", (unsigned)i + 1);
+		add_sample(writer, member->paths.at[i].json, member->name, number);
+	}
+}
+
+static void add_role(struct writer *writer, const struct status_role *role)
 {
 	static const char *const phases[] = {"down", "starting", "up", "stopping"};
 
-	for (size_t i = 0; i < sizeof phases / sizeof phases[0]; i++) {
-		sample->values[1] = phases[i];
-		add_sample(buffer, metric, sample);
-	}
-}
-
-/* Writes a sample for each object in `list`, an inner list of the object that supplies the first
- * label. */
-static void add_inner(struct buffer *buffer, const struct metric *metric, struct sample *sample,
-                      const cJSON *list)
-{
-	const char *key = scopes[metric->scope].inner_key;
-	unsigned place = 0;
-
-	sample->above = sample->object;
-	cJSON_ArrayForEach(sample->object, list)
-	{
-		char number[16];
-
-		(void)snprintf(number, sizeof number, "%u", ++place);
-		sample->values[1] = key != NULL ? json_string(sample->object, key, "")
-		                    : sample->object->string != NULL ? sample->object->string
-		                                                     : number;
-		add_sample(buffer, metric, sample);
-	}
-}
-
-static void add_object(struct buffer *buffer, const struct metric *metric, const cJSON *status,
-                       const cJSON *object)
-{
-	struct sample sample = {
-	    .object = object,
-	    .above = status,
-	    .labels = {scopes[metric->scope].label, scopes[metric->scope].inner_label}};
-
-	if (sample.labels[0] != NULL)
-		sample.values[0] = json_string(object, scopes[metric->scope].key, "");
-	if (scopes[metric->scope].inner != NULL) {
-		add_inner(buffer, metric, &sample,
-		          find_member(object, scopes[metric->scope].inner));
-	} else if (metric->scope == OF_PHASES) {
-		add_phases(buffer, metric, &sample);
-	} else {
-		if (sample.labels[1] != NULL)
-			sample.values[1] = json_string(object, scopes[metric->scope].inner_key, "");
-		add_sample(buffer, metric, &sample);
+	writer->sample.role = role;
+	switch (writer->metric->scope) {
+	case OF_ROLES:
+	case OF_TAKEOVERS:
+		add_sample(writer, role->json, role->name, role->taken_over_from);
+		break;
+	case OF_PHASES:
+		for (size_t i = 0; i < COUNT_OF(phases); i++)
+			add_sample(writer, role->json, role->name, phases[i]);
+		break;
+	case OF_NODES:
+		FOR_EACH (node, role->nodes)
+			add_sample(writer, node->json, role->name, node->member);
+		break;
+	case OF_OWNED:
+		FOR_EACH (resource, role->resources)
+			add_sample(writer, resource->json, role->name, resource->name);
+		break;
+	case OF_COPIES:
+		FOR_EACH (copy, role->replication.copies) {
+			writer->sample.copy = copy;
+			add_sample(writer, copy->json, role->name, copy->member);
+		}
+		break;
+	case OF_THIS:
+	case OF_MEMBERS:
+	case OF_PATHS:
+	case OF_REFUSALS:
+	case OF_RESOURCES:
+		break;
 	}
 }
 
@@ -497,35 +492,38 @@ static void add_head(struct buffer *buffer, const char *name, const char *help)
 	           is_counter ? "counter" : "gauge");
 }
 
-static void add_metric(struct buffer *buffer, const struct metric *metric, const cJSON *status)
+static void add_metric(struct buffer *buffer, const struct metric *metric,
+                       const struct status *status)
 {
-	const char *list = scopes[metric->scope].list;
-	const cJSON *objects = list != NULL ? json_get(status, list) : NULL, *object;
+	struct writer writer = {buffer, metric, {.status = status}};
 
 	add_head(buffer, metric->name, metric->help);
-	if (list == NULL)
-		add_object(buffer, metric, status, status);
-	cJSON_ArrayForEach(object, objects)
-	{
-		/* Skip a role that only other members have: it is known here only by a number, and
-		 * soon disappears. */
-		if (!cJSON_IsFalse(json_get(object, "configured")))
-			add_object(buffer, metric, status, object);
-	}
+	if (metric->scope == OF_THIS)
+		add_sample(&writer, status->json, "", "");
+	FOR_EACH (member, status->members)
+		add_member(&writer, member);
 	if (metric->scope == OF_REFUSALS)
-		add_object(buffer, metric, status, json_get(status, "strangers"));
+		add_refusals(&writer, "", status->strangers.refused);
+	/* A role that only other members have is known here only by a number, and soon
+	 * disappears. */
+	FOR_EACH (role, status->roles)
+		if (role->configured)
+			add_role(&writer, role);
+	if (metric->scope == OF_RESOURCES)
+		FOR_EACH (resource, status->resources)
+			add_sample(&writer, resource->json, resource->role, resource->name);
 }
 
 /* Writes the renewal histogram. The document lists only the classes in use, but queries need the
  * same buckets in every scrape. Each power of two is the limit of a class, so the counts are exact;
  * the sum is an upper bound. */
-static void add_renewals(struct buffer *buffer, const cJSON *renewals)
+static void add_renewals(struct buffer *buffer, const struct status_timing_renewals *renewals)
 {
 	static const char name[] = "failoverd_lease_renewal_seconds";
 	double counts[BUCKETS] = {0}, all = 0, sum_ms = 0;
 	const cJSON *class;
 
-	cJSON_ArrayForEach(class, json_get(renewals, "classes"))
+	cJSON_ArrayForEach(class, renewals->classes)
 	{
 		const double ms = cJSON_GetNumberValue(cJSON_GetArrayItem(class, 0));
 		const double count = cJSON_GetNumberValue(cJSON_GetArrayItem(class, 1));
@@ -546,9 +544,8 @@ static void add_renewals(struct buffer *buffer, const cJSON *renewals)
 	           all, name, sum_ms * scales[MS], name, all);
 }
 
-void metrics_write(struct buffer *buffer, const cJSON *status)
+void metrics_write(struct buffer *buffer, const struct status *status)
 {
-	static const char *const names[] = {"cluster", "self", "version"};
 	static const char *const labels[] = {"cluster", "member", "version"};
 
 	add_head(buffer, "failoverd_up", "1 if the failoverd daemon on this host answers.");
@@ -556,14 +553,16 @@ void metrics_write(struct buffer *buffer, const cJSON *status)
 	if (status == NULL)
 		return;
 	add_head(buffer, "failoverd_info", "Always 1; the labels identify the member.");
-	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+	const char *const values[] = {status->cluster, status->self, status->version};
+
+	for (size_t i = 0; i < COUNT_OF(values); i++) {
 		buffer_add(buffer, "%s", i == 0 ? "failoverd_info{" : ",");
-		add_label(buffer, labels[i], json_string(status, names[i], ""));
+		add_label(buffer, labels[i], values[i]);
 	}
 	buffer_add(buffer, "} 1\n");
 	for (size_t i = 0; i < sizeof metrics / sizeof metrics[0]; i++)
 		add_metric(buffer, &metrics[i], status);
-	add_renewals(buffer, find_member(status, "timing.renewals"));
+	add_renewals(buffer, &status->timing.renewals);
 }
 
 /* --- OpenMetrics: the same samples, but a counter is described without "_total", and the text has

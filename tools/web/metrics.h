@@ -6,13 +6,12 @@
  */
 #pragma once
 
-#include <cjson/cJSON.h>
-
 #include "daemon/base/buffer.h"
+#include "tools/status_types.h"
 
 /* Writes the metrics in the Prometheus format. `status` is NULL if the daemon does not answer; only
  * that fact is then reported. */
-void metrics_write(struct buffer *buffer, const cJSON *status);
+void metrics_write(struct buffer *buffer, const struct status *status);
 
 /* Whether the Accept header, which may be NULL, names OpenMetrics and ranks plain text no
  * higher. */

@@ -166,68 +166,67 @@ static struct MHD_Response *events_stream(struct events *events, struct MHD_Conn
 
 enum { OK = 200, NOT_FOUND = 404, UNAVAILABLE = 503 };
 
-static void add_sentences(struct buffer *text, const cJSON *list)
+static void add_sentences(struct buffer *text, struct text_list sentences)
 {
-	const cJSON *sentence;
-
-	cJSON_ArrayForEach(sentence, list) buffer_add(text, "%s\n", cJSON_GetStringValue(sentence));
+	FOR_EACH (sentence, sentences)
+		buffer_add(text, "%s\n", *sentence);
 }
 
 /* Returns 200 if the cluster is healthy, even if degraded, and otherwise 503. Here and below,
  * `status` is NULL if the daemon does not answer. */
-static unsigned verdicts_health(const cJSON *status, struct buffer *text)
+static unsigned verdicts_health(const struct status *status, struct buffer *text)
 {
 	if (status == NULL) {
 		buffer_add(text, "the daemon of this host does not answer\n");
 		return UNAVAILABLE;
 	}
-	if (!json_is(status, "healthy")) {
+	if (!status->healthy) {
 		buffer_add(text, "not healthy\n");
-		add_sentences(text, json_get(status, "problems"));
+		add_sentences(text, status->problems);
 		return UNAVAILABLE;
 	}
-	buffer_add(text, json_is(status, "degraded") ? "degraded\n" : "healthy\n");
-	add_sentences(text, json_get(status, "risks"));
+	buffer_add(text, status->degraded ? "degraded\n" : "healthy\n");
+	add_sentences(text, status->risks);
 	return OK;
 }
 
-static bool has_lease(const cJSON *status, const cJSON *role, struct instant now)
+static bool has_lease(const struct status *status, const struct status_role *role,
+                      struct instant now)
 {
-	const double until = json_double(status, "clock_ms") + json_double(role, "lease_left_ms");
+	const double until = status->clock_ms + role->lease_left_ms;
 
-	return json_equals(role, "claim", "holding") && (double)(now.ns / span_ms(1).ns) < until;
+	return role->claim == STATUS_ROLE_CLAIM_HOLDING && (double)(now.ns / span_ms(1).ns) < until;
 }
 
-unsigned verdicts_role(const cJSON *status, const char *name, struct instant now,
+unsigned verdicts_role(const struct status *status, const char *name, struct instant now,
                        struct buffer *text)
 {
-	const cJSON *role = json_named(json_get(status, "roles"), name);
-	const char *owner = json_string(role, "owner", ""),
-		   *phase = json_string(role, "phase", "down");
-	const bool is_here = strcmp(owner, json_string(status, "self", "?")) == 0;
-	const char *missing = is_here ? view_missing(role) : NULL;
-
 	if (status == NULL)
 		return verdicts_health(status, text);
-	if (role == NULL) {
+	const struct status_role *role = status_role_named(&status->roles, name);
+	const char *owner = role->owner;
+	const bool is_here = text_is_set(owner) && strcmp(owner, status->self) == 0;
+	const char *missing = is_here ? view_missing(role) : NULL;
+
+	if (!role->is_present) {
 		buffer_add(text, "no such role\n");
 		return NOT_FOUND;
 	}
-	if (is_here && strcmp(phase, "up") == 0 && missing == NULL &&
+	if (is_here && role->phase == STATUS_ROLE_PHASE_UP && missing == NULL &&
 	    has_lease(status, role, now)) {
 		buffer_add(text, "up here\n");
 		return OK;
 	}
-	if (json_is(role, "owner_unknown"))
+	if (role->owner_unknown)
 		buffer_add(text, "the role's owner is unknown: this host has no quorum\n");
 	else if (owner[0] == '\0')
 		buffer_add(text, "no owner\n");
 	else if (missing != NULL)
 		buffer_add(text, "resource %s is not up on node %s\n", missing, owner);
-	else if (is_here && strcmp(phase, "up") == 0)
+	else if (is_here && role->phase == STATUS_ROLE_PHASE_UP)
 		buffer_add(text, "this host's lease on the role has expired\n");
 	else
-		buffer_add(text, "%s on %s\n", phase, owner);
+		buffer_add(text, "%s on %s\n", text_or(role->phase_text, "down"), owner);
 	return UNAVAILABLE;
 }
 
@@ -240,7 +239,7 @@ struct metrics_pages {
 
 struct site {
 	uv_mutex_t lock; /* protects the fields up to the blank line; only one thread publishes */
-	cJSON *status;   /* owned; NULL if the daemon does not answer */
+	struct status *status; /* owned; NULL if the daemon does not answer */
 	struct instant valid_until;
 	struct metrics_pages metrics; /* rendered from `status` */
 
@@ -285,7 +284,7 @@ static struct MHD_Response *make_format(struct buffer *buffer, const char *type)
 	return response;
 }
 
-static struct metrics_pages make_metrics(const cJSON *status)
+static struct metrics_pages make_metrics(const struct status *status)
 {
 	struct buffer plain = {0}, open = {0};
 
@@ -335,22 +334,22 @@ enum code site_open(struct site **site, const char *hosts, const char *run_dir, 
 }
 
 /* Replaces the status and its metrics. Returns the previous status, which the caller frees. */
-static cJSON *replace(struct site *site, cJSON *status)
+static struct status *replace(struct site *site, struct status *status)
 {
 	const struct metrics_pages metrics =
 	    status != NULL ? make_metrics(status) : (struct metrics_pages){0};
-	cJSON *previous = site->status;
+	struct status *previous = site->status;
 	struct metrics_pages old;
 
-	outages_note_status(site->outages, status);
+	outages_note_status(site->outages, status != NULL ? status->json : NULL);
 	uv_mutex_lock(&site->lock);
 	old = site->metrics;
 	site->metrics = metrics;
 	site->status = status;
 	/* The document's clock_ms and valid_until are both on this host's clock. */
-	site->valid_until =
-	    instant_plus((struct instant){0}, span_ms((int64_t)json_double(status, "clock_ms") +
-	                                              3 * WATCHERS_REPEAT_MS));
+	site->valid_until = instant_plus(
+	    (struct instant){0},
+	    span_ms((int64_t)(status != NULL ? status->clock_ms : 0) + 3 * WATCHERS_REPEAT_MS));
 	uv_mutex_unlock(&site->lock);
 	if (old.plain != NULL)
 		MHD_destroy_response(old.plain);
@@ -365,7 +364,8 @@ static void notify_browsers(struct site *site)
 	char *text;
 
 	if (site->status != NULL)
-		(void)cJSON_AddItemReferenceToObject(json, "status", site->status);
+		(void)cJSON_AddItemToObject(json, "status",
+		                            cJSON_CreateObjectReference(site->status->json->child));
 	else
 		(void)cJSON_AddStringToObject(json, "lost", site->why);
 	text = cJSON_PrintUnformatted(json);
@@ -375,16 +375,16 @@ static void notify_browsers(struct site *site)
 	cJSON_free(text);
 }
 
-void site_publish(struct site *site, cJSON *status)
+void site_publish(struct site *site, struct status *status)
 {
-	cJSON_Delete(replace(site, status));
+	decode_free(replace(site, status));
 	notify_browsers(site);
 }
 
 void site_lose(struct site *site, const char *why)
 {
 	(void)snprintf(site->why, sizeof site->why, "%s", why);
-	cJSON_Delete(replace(site, NULL));
+	decode_free(replace(site, NULL));
 	notify_browsers(site);
 }
 
@@ -437,7 +437,7 @@ bool site_is_streaming(struct site *site, const struct MHD_Connection *connectio
 
 /* Returns the status document, or NULL if there is none or it has expired. The caller holds the
  * lock. */
-static const cJSON *status_at(const struct site *site, struct instant now)
+static const struct status *status_at(const struct site *site, struct instant now)
 {
 	return instant_before(now, site->valid_until) ? site->status : NULL;
 }
@@ -464,7 +464,7 @@ static enum MHD_Result answer_check(struct site *site, struct MHD_Connection *co
 
 	uv_mutex_lock(&site->lock);
 	const struct instant now = platform_now();
-	const cJSON *status = status_at(site, now);
+	const struct status *status = status_at(site, now);
 	const unsigned code =
 	    role == NULL ? verdicts_health(status, &text) : verdicts_role(status, role, now, &text);
 	uv_mutex_unlock(&site->lock);

@@ -5,13 +5,13 @@
  */
 #pragma once
 
-#include <cjson/cJSON.h>
 #include <microhttpd.h>
 #include <stddef.h>
 
 #include "daemon/base/buffer.h"
 #include "proto/base/clock.h"
 #include "proto/base/error.h"
+#include "tools/status_types.h"
 
 /* Returns the dashboard, one self-contained page that the build makes from the folder page/. */
 const char *dashboard_page(void);
@@ -20,7 +20,7 @@ const char *dashboard_policy(void);
 
 /* Returns the HTTP status of a role's health check: 200 if this host owns the role by an unexpired
  * lease and the role is up, 404 if there is no such role, and otherwise 503. */
-unsigned verdicts_role(const cJSON *status, const char *name, struct instant now,
+unsigned verdicts_role(const struct status *status, const char *name, struct instant now,
                        struct buffer *text);
 
 struct site;
@@ -30,7 +30,7 @@ struct site;
 enum code site_open(struct site **site, const char *hosts, const char *run_dir,
                     struct error *error);
 /* Publishes a status document, and takes ownership of it. */
-void site_publish(struct site *site, cJSON *status);
+void site_publish(struct site *site, struct status *status);
 /* Publishes why the daemon does not answer. Call it repeatedly: a browser that hears nothing blames
  * its connection, and only sending reveals that a browser has gone. */
 void site_lose(struct site *site, const char *why);

@@ -10,15 +10,16 @@
 
 START_TEST(a_role_that_belongs_in_the_middle_is_kept_and_equal_ones_keep_their_order)
 {
-	cJSON *status = cJSON_Parse("{\"roles\":[{\"name\":\"a\",\"priority\":2},"
+	struct status *status =
+	    status_take(cJSON_Parse("{\"roles\":[{\"name\":\"a\",\"priority\":2},"
 	                            "{\"name\":\"d\",\"priority\":0},"
 	                            "{\"name\":\"b\",\"priority\":1},"
-	                            "{\"name\":\"c\",\"priority\":1}]}");
+	                            "{\"name\":\"c\",\"priority\":1}]}"));
 	role_order_apply(status, ORDER_PRIORITY);
-	ck_assert_int_eq(cJSON_GetArraySize(cJSON_GetObjectItem(status, "roles")), 4);
+	ck_assert_uint_eq(status->roles.count, 4);
 	for (int i = 0; i < 4; i++)
 		ck_assert_int_eq(role_order_place(status, (char[]){(char)('a' + i), '\0'}), i);
-	cJSON_Delete(status);
+	decode_free(status);
 }
 END_TEST
 

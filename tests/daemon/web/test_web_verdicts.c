@@ -22,15 +22,16 @@ static cJSON *make_status(const char *owner, const char *phase, const char *clai
 	return cJSON_Parse(text);
 }
 
-static unsigned ask(cJSON *status, const char *role, int64_t clock_us)
+static unsigned ask(cJSON *document, const char *role, int64_t clock_us)
 {
 	const struct instant now = instant_plus((struct instant){0}, span_us(clock_us));
 	struct buffer text = {0};
+	struct status *status = document == NULL ? NULL : status_take(document);
 	const unsigned code = verdicts_role(status, role, now, &text);
 
 	ck_assert(!text.has_failed && text.length > 0);
 	buffer_clear(&text);
-	cJSON_Delete(status);
+	decode_free(status);
 	return code;
 }
 
