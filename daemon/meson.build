@@ -22,6 +22,7 @@ running_sources = files(
   'child/account.c',
   'child/mask.c',
   'child/output_lines.c',
+  'child/poller.c',
   'child/program.c',
   'child/sweeper.c',
   'control/command_log.c',

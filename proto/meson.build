@@ -8,6 +8,7 @@ proto_sources = files(
   'base/generation.c',
   'base/identities.c',
   'base/in_sync_set.c',
+  'base/polling.c',
   'base/quorum.c',
   'base/setup.c',
   'base/stamp.c',

@@ -15,8 +15,7 @@
 #include "config/value.h"
 #include "daemon/base/buffer.h"
 #include "daemon/base/json.h"
-#include "daemon/base/timer.h"
-#include "daemon/child/program.h"
+#include "daemon/child/poller.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/library.h"
 #include "daemon/platform/platform.h"
@@ -156,8 +155,8 @@ static bool shows(const struct self_check *check, bool is_lack)
 
 static struct span pause_after_run(const struct self_check *check)
 {
-	const struct span rest =
-	    span_times(instant_since(check->tried_at, check->began_at), REST_TIMES);
+	const struct span rest = span_times(
+	    instant_since(check->tried_at, poller_state(check->poller)->began), REST_TIMES);
 	const struct span pause = span_ms(shows(check, true)    ? LACK_EVERY_MS
 	                                  : shows(check, false) ? WARNING_EVERY_MS
 	                                                        : EVERY_MS);
@@ -251,8 +250,6 @@ static void check_own_libraries(struct self_check *check)
 	add_finding(check, false, true, text);
 }
 
-static void run(struct self_check *check, bool is_asked);
-
 static void on_ended(void *context, const struct program_end *end)
 {
 	struct self_check *check = context;
@@ -260,8 +257,6 @@ static void on_ended(void *context, const struct program_end *end)
 	/* A process that cannot execute failoverd-tools exits without a row. */
 	const bool is_complete = end->child.exited && check->row_count > 0;
 
-	program_close(check->program);
-	check->program = NULL;
 	check->tried_at = platform_now();
 	if (is_unusable)
 		add_finding(check, true, true,
@@ -277,13 +272,8 @@ static void on_ended(void *context, const struct program_end *end)
 	check_own_libraries(check);
 	check->reported = check->next;
 	judge_roles(check, is_complete);
-	if (check->is_outdated)
-		run(check, false);
-	else if (is_unusable)
-		/* The file watch notices the repair of the configuration or of the key. */
-		timer_set(check->timer, span_ms(WARNING_EVERY_MS));
-	else
-		timer_set(check->timer, pause_after_run(check));
+	/* The file watch notices the repair of the configuration or of the key. */
+	check->interval = is_unusable ? span_ms(WARNING_EVERY_MS) : pause_after_run(check);
 }
 
 bool self_check_command(struct command *command, char *const *argv)
@@ -320,46 +310,43 @@ struct child_options self_check_options(const struct command *command)
 	};
 }
 
-static enum code start(struct self_check *check, struct error *error)
+static void start(void *context)
 {
+	struct self_check *check = context;
 	const struct child_options options = self_check_options(&check->command);
-	const struct program_events events = {
-	    .context = check, .output = on_output, .ended = on_ended};
+	struct error error;
 
+	check->reason = check->next_reason;
+	check->next_reason = SELF_CHECK_PERIODIC;
 	check->next.count = 0;
 	check->row_count = 0;
 	check->active_roles = find_active_roles(check);
 	memset(check->lacks, 0, check->settings.config->resource_count * sizeof *check->lacks);
 	check->length = 0;
-	return program_start(&check->program, check->settings.loop, &options,
-	                     span_ms(TIME_LIMIT_MS), &events, error);
+	if (poller_run(check->poller, &options, &error) == CODE_OK)
+		return;
+	log_write(check->settings.log, LEVEL_DEBUG, "check: %s", error.text);
+	check->tried_at = platform_now();
+	check->interval = span_ms(EVERY_MS);
 }
 
-static void run(struct self_check *check, bool is_asked)
+static struct polling_rules rules_of(const void *context)
 {
-	struct error error;
+	const struct self_check *check = context;
 
-	check->began_at = platform_now();
-	check->is_asked = is_asked;
-	check->is_outdated = false;
-	if (start(check, &error) == CODE_OK) {
-		timer_stop(check->timer);
-	} else {
-		log_write(check->settings.log, LEVEL_DEBUG, "check: %s", error.text);
-		check->tried_at = platform_now();
-		timer_set(check->timer, span_ms(EVERY_MS));
-	}
+	return (struct polling_rules){.interval = check->interval,
+	                              .timeout = span_ms(TIME_LIMIT_MS),
+	                              .not_before = check->next_reason == SELF_CHECK_PERIODIC
+	                                                ? check->calm_at
+	                                                : (struct instant){0}};
 }
 
-static void on_timer(void *context)
+/* Starts a run now, or as soon as the current run has ended. */
+static void request(struct self_check *check, enum self_check_reason reason)
 {
-	struct self_check *check = context;
-	const struct span pause = instant_since(check->calm_at, platform_now());
-
-	if (pause.ns > 0)
-		timer_set(check->timer, pause);
-	else
-		run(check, false);
+	check->next_reason = reason;
+	poller_request(check->poller, INSTANT_PAST);
+	(void)poller_turn(check->poller, true);
 }
 
 void self_check_pause(struct self_check *check, struct instant until)
@@ -375,35 +362,34 @@ bool self_check_refresh(struct self_check *check)
 
 	/* Report a lack only from a run that began after the request, as it may have been repaired
 	 * since an earlier one. */
-	if (check->timer == NULL ||
-	    (is_recent && (!shows(check, true) || (check->is_asked && check->program == NULL))))
+	if (check->poller == nullptr ||
+	    (is_recent && (!shows(check, true) || (check->reason == SELF_CHECK_REFRESHED &&
+	                                           !self_check_is_running(check)))))
 		return true;
-	if (check->program == NULL)
-		run(check, true);
+	if (!self_check_is_running(check))
+		request(check, SELF_CHECK_REFRESHED);
 	return false;
 }
 
 void self_check_repeat(struct self_check *check)
 {
-	if (check->program != NULL)
-		check->is_outdated = true;
-	else if (check->timer != NULL)
-		run(check, false);
+	if (check->poller != nullptr)
+		request(check, SELF_CHECK_REPEATED);
 }
 
 /* During a run, a file change stays pending in the watch, because that run may have checked too
  * early. */
 void self_check_turn(struct self_check *check, struct instant now)
 {
-	if (check->files != NULL && check->program == NULL &&
+	if (check->files != NULL && !self_check_is_running(check) &&
 	    instant_since(now, check->tried_at).ns >= span_ms(RECENT_MS).ns &&
 	    file_watch_take_change(check->files))
-		timer_set(check->timer, (struct span){0});
+		poller_hasten(check->poller);
 }
 
 bool self_check_is_running(const struct self_check *check)
 {
-	return check->program != NULL;
+	return check->poller != nullptr && poller_is_busy(check->poller);
 }
 
 bool self_check_shows_findings(const struct self_check *check)
@@ -415,7 +401,7 @@ void self_check_describe(const struct self_check *check, cJSON *json)
 {
 	cJSON *missing = cJSON_AddArrayToObject(json, "missing");
 
-	if (check->timer == NULL)
+	if (check->poller == nullptr)
 		return;
 	for (char *const *word = check->settings.argv + 2; word[0] != NULL; word += 2)
 		if (strcmp(word[0], "--config") == 0)
@@ -519,10 +505,14 @@ enum code self_check_open(struct self_check *check, const struct self_check_sett
 		    "check: periodic checks are disabled: the daemon's file paths are too long");
 		return CODE_OK;
 	}
-	check->timer = timer_open(settings->loop, on_timer, check);
-	if (check->timer == NULL)
+	check->poller = poller_open(settings->loop, &(struct poller_settings){.context = check,
+	                                                                      .rules = rules_of,
+	                                                                      .start = start,
+	                                                                      .output = on_output,
+	                                                                      .ended = on_ended});
+	if (check->poller == nullptr)
 		return error_set(error, CODE_SYSTEM, "out of memory");
-	timer_set(check->timer, span_ms(FIRST_AFTER_MS));
+	poller_request(check->poller, instant_plus(platform_now(), span_ms(FIRST_AFTER_MS)));
 	return watch_files(check, error);
 }
 
@@ -530,8 +520,6 @@ void self_check_close(struct self_check *check)
 {
 	file_watch_close(check->files);
 	check->files = NULL;
-	timer_close(check->timer);
-	program_close(check->program);
-	check->timer = NULL;
-	check->program = NULL;
+	poller_close(check->poller);
+	check->poller = nullptr;
 }

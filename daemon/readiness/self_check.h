@@ -53,21 +53,27 @@ struct self_check_settings {
 	char *const *argv;
 };
 
+/* Why a run begins. Only a periodic run waits for `calm_at`. */
+enum self_check_reason {
+	SELF_CHECK_PERIODIC,
+	SELF_CHECK_REFRESHED, /* by self_check_refresh */
+	SELF_CHECK_REPEATED,  /* by self_check_repeat */
+};
+
 struct self_check {
 	struct self_check_settings settings;
 	struct command command;
-	struct timer *timer;     /* owned; fires for the next run, and when a run takes too long */
-	struct program *program; /* the running check, or NULL; owned */
+	struct poller *poller;           /* owned; nullptr if checks are disabled */
 	struct self_check_list reported; /* the findings of the last run */
-	struct instant began_at;         /* when the last or current run began */
-	bool is_asked;                   /* self_check_refresh started the last or current run */
-	bool is_outdated;                /* another run follows the current one at once */
-	struct instant ended_at;         /* the end of the last run that finished in time, or 0 */
-	struct instant tried_at;         /* the end of the last run, however it ended, or 0 */
-	struct instant calm_at;          /* no automatic run begins before this time */
-	struct self_check_list next;     /* the findings of the current run */
-	struct file_watch *files;        /* owned */
-	unsigned row_count;              /* the rows that the current run has printed */
+	enum self_check_reason reason;   /* of the last or current run */
+	enum self_check_reason next_reason;
+	struct span interval;        /* from the end of the last run to the next periodic run */
+	struct instant ended_at;     /* the end of the last run that finished in time, or 0 */
+	struct instant tried_at;     /* the end of the last run, however it ended, or 0 */
+	struct instant calm_at;      /* no automatic run begins before this time */
+	struct self_check_list next; /* the findings of the current run */
+	struct file_watch *files;    /* owned */
+	unsigned row_count;          /* the rows that the current run has printed */
 	uint64_t active_roles; /* the roles that were active here when the run began, a bit each */
 	/* The resources that once lacked nothing while their role was elsewhere. */
 	bool is_self_contained[CONFIG_RESOURCES_MAX];

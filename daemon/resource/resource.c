@@ -52,13 +52,23 @@ void resource_report_problem(struct resource *resource, enum kind_report report,
 	resource_report(resource, report);
 }
 
+void resource_object(struct resource *resource, enum objector objector, const char *why)
+{
+	struct objection *all = resource->objections;
+	all[objector].holds = why != nullptr;
+	(void)snprintf(all[objector].why, DETAIL_BYTES, "%s", why != nullptr ? why : "");
+	const struct objection *first =
+	    &all[all[OBJECTOR_KIND].holds ? OBJECTOR_KIND : OBJECTOR_PROBES];
+	if (resource->is_fit != first->holds && strcmp(resource->unfit_why, first->why) == 0)
+		return;
+	resource->is_fit = !first->holds;
+	memcpy(resource->unfit_why, first->why, DETAIL_BYTES);
+	resource->listener->fitness(resource);
+}
+
 void resource_set_fit(struct resource *resource, bool is_fit, const char *why)
 {
-	if (resource->is_fit == is_fit && (is_fit || strcmp(resource->unfit_why, why) == 0))
-		return;
-	resource->is_fit = is_fit;
-	snprintf(resource->unfit_why, sizeof resource->unfit_why, "%s", is_fit ? "" : why);
-	resource->listener->fitness(resource);
+	resource_object(resource, OBJECTOR_KIND, is_fit ? nullptr : why);
 }
 
 void resource_set_unmonitored(struct resource *resource, enum resource_monitor monitor,

@@ -79,6 +79,10 @@ struct resource;
 /* Receives the reports of a resource. */
 struct resource_listener {
 	void (*report)(struct resource *resource, enum kind_report report);
+	/* Called with REPORT_UP when all probes have succeeded, or with REPORT_FAILED. */
+	void (*probed)(struct resource *resource, enum kind_report report);
+	/* Called when the probes may no longer delay a start or a stop. */
+	void (*proceed)(struct resource *resource);
 	void (*fitness)(struct resource *resource); /* is_fit or unfit_why has changed */
 	void (*penalty)(struct resource *resource); /* penalty or penalty_why has changed */
 	bool (*may_act)(const struct resource *resource);
@@ -112,6 +116,18 @@ struct manual_stop {
 /* The monitors of a running resource. */
 enum resource_monitor { MONITOR_STATUS, MONITOR_PROBES };
 enum { RESOURCE_MONITORS = MONITOR_PROBES + 1 };
+
+/* Who may find this host unfit for a resource. If both do, the first gives the reason. */
+enum objector { OBJECTOR_KIND, OBJECTOR_PROBES };
+enum { OBJECTORS = OBJECTOR_PROBES + 1 };
+
+struct objection {
+	bool holds;
+	char why[DETAIL_BYTES];
+};
+
+/* The operation of the kind that waits for the probes. */
+enum delayed_operation { DELAYED_NOTHING, DELAYED_START, DELAYED_STOP };
 
 struct resource {
 	const struct config_resource *config;   /* borrowed */
@@ -173,7 +189,9 @@ struct resource {
 	const struct resource_listener *listener;
 	void *owner;
 	uint16_t instance; /* the resource's index in the reconciler's table */
-	bool is_fit;
+	enum delayed_operation delayed;
+	struct objection objections[OBJECTORS];
+	bool is_fit; /* no objection holds */
 	char unfit_why[DETAIL_BYTES];
 	/* a `follow` resource is unfit because the followed system is not here */
 	bool is_elsewhere;
@@ -299,6 +317,8 @@ void resource_observe(struct resource *resource, bool runs);
 struct instant resource_failed_at(const struct resource *resource);
 /* Records whether this host has what the resource needs. Called at open and on each change. */
 void resource_set_fit(struct resource *resource, bool is_fit, const char *why);
+/* Records why the objector finds this host unfit; `why` is nullptr if it does not. */
+void resource_object(struct resource *resource, enum objector objector, const char *why);
 /* Records why a monitor of the resource cannot run ("" if it can), for the log and the status. */
 void resource_set_unmonitored(struct resource *resource, enum resource_monitor monitor,
                               const char *why);

@@ -101,7 +101,6 @@ daemon_tests = {
     'kinds': ['pure', 'portable'],
     'maintenance': [],
     'ocf': [],
-    'probe_count': ['pure', 'portable'],
     'probing': ['own'],
     'process': ['own'],
     'reannounce': ['pure', 'portable'],

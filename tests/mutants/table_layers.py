@@ -194,7 +194,7 @@ LAYERS = [
     Mutant(
         "not-installed-proves",
         "daemon/resource/kinds/script.c",
-        "script->not_installed && says",
+        "script->start_effect == START_NOT_INSTALLED && says",
         "says",
         "what was up is not down because its program is gone",
         killers=("daemon/ocf",),
@@ -219,9 +219,9 @@ LAYERS = [
     ),
     Mutant(
         "late-probe-goes-on",
-        "daemon/resource/probe/run.c",
-        "\tif (is_late)\n\t\ttask_kill(run->task);\n",
-        "",
+        "daemon/child/poller.c",
+        "action == POLLING_KILL || action == POLLING_TIME_OUT",
+        "action == POLLING_KILL",
         "a probe that takes too long is killed",
         killers=("daemon/probing",),
     ),

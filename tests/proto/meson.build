@@ -74,6 +74,7 @@ proto_tests = [
   'peer_limits',
   'peers',
   'placement',
+  'polling',
   'power_status',
   'progress',
   'proposal',

@@ -399,28 +399,24 @@ void check_probes(struct check *check, const struct config_resource *resource)
 
 /* --- matches: whether the daemon can read them; `status` shows whether the nodes agree */
 
-static void on_ended(void *context, const struct match_content *content)
-{
-	*(struct match_content *)context = *content;
-}
-
 /* Runs the match's command as the daemon does. Returns false if the command cannot be started. */
 static bool run_once(const struct config_match *match, struct match_content *content)
 {
-	uv_loop_t loop;
-	struct match_run run = {.loop = &loop, .context = content, .ended = on_ended};
+	struct match_run run;
+	char output[sizeof run.said];
+	struct program_result result = {.text = output, .size = sizeof output};
 	struct user user;
 	struct error error;
 	const bool is_other = platform_check_right(0, RIGHT_USERS, NULL) == CODE_OK &&
 	                      platform_user(match->user, &user, NULL) == CODE_OK;
 
-	if (uv_loop_init(&loop) != 0)
+	match_run_prepare(&run, match, false, is_other ? &user : nullptr);
+	if (program_run(&run.options, MATCH_TIME_LIMIT, &result, &error) != CODE_OK &&
+	    !result.end.is_late)
 		return false;
-	const bool has_begun =
-	    match_run_start(&run, match, false, is_other ? &user : NULL, &error) == CODE_OK;
-	(void)uv_run(&loop, UV_RUN_DEFAULT);
-	(void)uv_loop_close(&loop);
-	return has_begun;
+	match_run_add(&run, output, result.length);
+	*content = match_run_end(&run, &result.end);
+	return true;
 }
 
 static void report(struct check *check, const char *what, const struct match_content *content)

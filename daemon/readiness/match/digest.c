@@ -346,14 +346,8 @@ void match_take_sample(struct match_sample *sample)
 
 /* --- commands: their output is digested as it comes, and not kept */
 
-enum { PATH_VARIABLE_BYTES = 96 };
-
-/* The time limit of a match's command, which is ample for a command that only reads. */
-static const struct span TIME_LIMIT = {20 * 1000000000LL};
-
-static void on_output(void *context, const char *bytes, size_t length)
+void match_run_add(struct match_run *run, const char *bytes, size_t length)
 {
-	struct match_run *run = context;
 	(void)crypto_generichash_update(&run->hash, (const uint8_t *)bytes, length);
 	if (run->is_own)
 		text_append(run->said, sizeof run->said, "%.*s", (int)length, bytes);
@@ -398,12 +392,9 @@ static void take_certificate(const char *line, struct match_content *content)
 	                                  .problem = "this host's certificate could not be read"};
 }
 
-static void on_ended(void *context, const struct program_end *end)
+struct match_content match_run_end(struct match_run *run, const struct program_end *end)
 {
-	struct match_run *run = context;
 	struct match_content content = {.ends_ms = INT64_MAX};
-	program_close(run->program);
-	run->program = NULL;
 	(void)crypto_generichash_final(&run->hash, content.digest, sizeof content.digest);
 	describe(run, end, &content);
 	if (run->reads_certificate && content.state == MATCH_READ)
@@ -411,7 +402,7 @@ static void on_ended(void *context, const struct program_end *end)
 	else if (run->reads_certificate && end->child.exited &&
 	         end->child.status == CERTIFICATE_EXIT_MISSING)
 		content.state = MATCH_MISSING;
-	run->ended(run->context, &content);
+	return content;
 }
 
 void match_command(const struct config_match *match, bool reads_certificate,
@@ -440,26 +431,21 @@ void match_command(const struct config_match *match, bool reads_certificate,
 	}
 }
 
-enum code match_run_start(struct match_run *run, const struct config_match *match,
-                          bool reads_certificate, const struct user *user, struct error *error)
+void match_run_prepare(struct match_run *run, const struct config_match *match,
+                       bool reads_certificate, const struct user *user)
 {
-	struct command command = {0};
-	char path[PATH_VARIABLE_BYTES];
-	(void)snprintf(path, sizeof path, "PATH=%s", CHILD_PATH);
-	match_command(match, reads_certificate, &command);
-	const struct child_options options = {
-	    .command = &command,
-	    .environment = (const char *const[]){path, "LC_ALL=C", NULL},
-	    .secret_files = &match->secret_files,
-	    .directory = "",
-	    .user = user,
-	    .name = "match",
+	*run = (struct match_run){
+	    .environment = {run->path, "LC_ALL=C", nullptr},
+	    .options = {.command = &run->command,
+	                .environment = run->environment,
+	                .secret_files = &match->secret_files,
+	                .directory = "",
+	                .user = user,
+	                .name = "match"},
+	    .reads_certificate = reads_certificate,
+	    .is_own = reads_certificate || match->private_key[0] != '\0',
 	};
-	const struct program_events events = {
-	    .context = run, .output = on_output, .ended = on_ended};
-	run->reads_certificate = reads_certificate;
-	run->is_own = reads_certificate || match->private_key[0] != '\0';
-	run->said[0] = '\0';
-	(void)crypto_generichash_init(&run->hash, NULL, 0, CONTENT_BYTES);
-	return program_start(&run->program, run->loop, &options, TIME_LIMIT, &events, error);
+	(void)snprintf(run->path, sizeof run->path, "PATH=%s", CHILD_PATH);
+	match_command(match, reads_certificate, &run->command);
+	(void)crypto_generichash_init(&run->hash, nullptr, 0, CONTENT_BYTES);
 }

@@ -7,7 +7,6 @@
 
 #include <sodium.h>
 #include <stdint.h>
-#include <uv.h>
 
 #include "config/config.h"
 #include "daemon/child/program.h"
@@ -59,29 +58,34 @@ bool match_name_fits(const char *pattern, const char *name);
  * thread. */
 void match_take_sample(struct match_sample *sample);
 
-/* --- commands, one at a time */
+/* --- commands */
 
+/* The time limit of a match's command, which is ample for a command that only reads. */
+constexpr struct span MATCH_TIME_LIMIT = {20 * 1000000000LL};
+
+/* One run of a match's command. */
 struct match_run {
-	uv_loop_t *loop; /* borrowed, as is `context` */
-	void *context;
-	/* Called from the loop when the command has ended. It may start the next command. */
-	void (*ended)(void *context, const struct match_content *content);
-
-	/* the running command, which this struct's owner closes; or NULL */
-	struct program *program;
+	struct command command;
+	const char *environment[3];
+	char path[96];
+	struct child_options options; /* borrows from this struct, which must not move */
 	crypto_generichash_state hash;
 	bool reads_certificate;
 	bool is_own; /* the command is failoverd itself, which prints any problem in one line */
 	char said[ERROR_TEXT_BYTES];
 };
 
-/* Builds the command that match_run_start runs. It has no words if the match needs no command.
- * *command must be zeroed first. */
+/* Builds the command of a run. It has no words if the match needs no command. *command must be
+ * zeroed first. */
 void match_command(const struct config_match *match, bool reads_certificate,
                    struct command *command);
-/* Starts a child process for the match. With `reads_certificate` the child digests the certificate,
- * because the certificate library must not be loaded into the daemon. Otherwise it runs the match's
- * command, its program with --version, or a check of its private key. If `user` is NULL, the child
- * runs as this process's user. */
-enum code match_run_start(struct match_run *run, const struct config_match *match,
-                          bool reads_certificate, const struct user *user, struct error *error);
+/* Prepares a run, whose program the caller starts with run->options. With `reads_certificate` the
+ * program digests the certificate, because the certificate library must not be loaded into the
+ * daemon. Otherwise it is the match's command, its program with --version, or a check of its
+ * private key. If `user` is nullptr, the program runs as this process's user. */
+void match_run_prepare(struct match_run *run, const struct config_match *match,
+                       bool reads_certificate, const struct user *user);
+/* Digests the next piece of the program's output. */
+void match_run_add(struct match_run *run, const char *bytes, size_t length);
+/* Returns what the run has found. */
+struct match_content match_run_end(struct match_run *run, const struct program_end *end);

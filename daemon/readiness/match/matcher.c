@@ -13,6 +13,7 @@
 #include "config/match.h"
 #include "daemon/base/timer.h"
 #include "daemon/child/account.h"
+#include "daemon/child/poller.h"
 #include "daemon/platform/service_check.h"
 #include "daemon/readiness/match/scanner.h"
 #include "daemon/readiness/match/sentence.h"
@@ -555,7 +556,7 @@ static void take_scanned(void *context, uint8_t match, const struct match_conten
 	if (file->state != found->state ||
 	    memcmp(file->digest, found->digest, CONTENT_BYTES) != 0) {
 		item->certificate.has_content = false;
-		item->certificate.due = INSTANT_PAST;
+		poller_discard(item->certificate.reader, INSTANT_PAST);
 	}
 	item->certificate.file = *found;
 	if (found->state != MATCH_READ)
@@ -568,8 +569,6 @@ static void take_output(struct matcher *matcher, struct match_item *item,
                         const struct match_content *content)
 {
 	if (matcher->run.reads_certificate) {
-		if (item->certificate.due.ns == INSTANT_PAST.ns)
-			return; /* the file has changed meanwhile */
 		item->certificate.content = *content;
 		item->certificate.has_content = true;
 	} else if (has_key(item)) {
@@ -582,55 +581,78 @@ static void take_output(struct matcher *matcher, struct match_item *item,
 		take_file(matcher, item, &item->certificate.content);
 }
 
-static void command_ended(void *context, const struct match_content *content)
+static void on_output(void *context, const char *bytes, size_t length)
 {
-	struct matcher *matcher = context;
+	const struct match_item *item = context;
 
-	take_output(matcher, &matcher->items[matcher->running], content);
+	match_run_add(&item->matcher->run, bytes, length);
 }
 
-static void run_one(struct matcher *matcher, struct match_item *item, bool reads_certificate,
-                    struct instant now)
+static void on_ended(void *context, const struct program_end *end)
 {
-	const struct user *user = reads_certificate ? NULL : account_user(&item->account);
-	struct error error = user != NULL ? item->account.error : (struct error){0};
+	struct match_item *item = context;
+	const struct match_content content = match_run_end(&item->matcher->run, end);
 
-	*(reads_certificate ? &item->certificate.due : &item->due) =
-	    instant_plus(now, item->match->interval);
+	take_output(item->matcher, item, &content);
+}
+
+static void start(void *context)
+{
+	struct match_item *item = context;
+	struct matcher *matcher = item->matcher;
+	const bool reads_certificate = poller_is_busy(item->certificate.reader);
+	struct poller *poller = reads_certificate ? item->certificate.reader : item->command;
+	const struct user *user = reads_certificate ? nullptr : account_user(&item->account);
+	struct error error = user != nullptr ? item->account.error : (struct error){0};
+
 	matcher->running = (uint8_t)(item - matcher->items);
-	matcher->run.reads_certificate = reads_certificate;
-	if (error.code == CODE_OK &&
-	    match_run_start(&matcher->run, item->match, reads_certificate, user, &error) == CODE_OK)
+	match_run_prepare(&matcher->run, item->match, reads_certificate, user);
+	if (error.code != CODE_OK)
+		poller_finish(poller, RUN_MISSED);
+	else if (poller_run(poller, &matcher->run.options, &error) == CODE_OK)
 		return;
 	struct match_content content = {.state = MATCH_UNREADABLE, .ends_ms = INT64_MAX};
 	(void)snprintf(content.problem, sizeof content.problem, "%s", error.text);
 	take_output(matcher, item, &content);
 }
 
+static struct polling_rules rules_of(const void *context)
+{
+	const struct match_item *item = context;
+
+	return (struct polling_rules){.pace = PACE_FIXED_RATE,
+	                              .interval = item->match->interval,
+	                              .timeout = MATCH_TIME_LIMIT};
+}
+
 /* A certificate is read when its file has changed, and again each interval while that fails.
  * One in a store is read each interval. */
-static bool is_certificate_due(const struct match_item *item, struct instant now)
+static bool needs_certificate(const struct match_item *item)
 {
 	if (is_in_store(item))
-		return item->is_ours && instant_reached(now, item->certificate.due);
+		return item->is_ours;
 	return item->certificate.file.state == MATCH_READ &&
-	       instant_reached(now, item->certificate.due) &&
 	       (!item->certificate.has_content || item->certificate.content.state != MATCH_READ);
 }
 
-static void run_next(struct matcher *matcher, struct instant now)
+static bool is_busy(const struct matcher *matcher)
+{
+	const struct match_item *item = &matcher->items[matcher->running];
+
+	return poller_is_busy(item->command) || poller_is_busy(item->certificate.reader);
+}
+
+/* The matches take turns, so that short intervals do not starve the later ones. */
+static void give_turns(struct matcher *matcher)
 {
 	const unsigned last = matcher->running;
 
-	/* The matches take turns, so that short intervals do not starve the later ones. */
-	for (unsigned i = 1; i <= matcher->count && matcher->run.program == NULL; i++) {
-		struct match_item *item = &matcher->items[(last + i) % matcher->count];
+	for (unsigned i = 1; i <= matcher->count; i++) {
+		const struct match_item *item = &matcher->items[(last + i) % matcher->count];
 
-		if (is_certificate_due(item, now))
-			run_one(matcher, item, true, now);
-		else if (item->is_ours && (is_command(item) || has_key(item)) &&
-		         instant_reached(now, item->due))
-			run_one(matcher, item, false, now);
+		(void)poller_turn(item->certificate.reader,
+		                  !is_busy(matcher) && needs_certificate(item));
+		(void)poller_turn(item->command, !is_busy(matcher));
 	}
 }
 
@@ -643,7 +665,7 @@ static void on_round(void *context)
 
 	timer_set(matcher->rounds, matcher->pause);
 	scanner_take(matcher->scanner, matcher, take_scanned);
-	run_next(matcher, now);
+	give_turns(matcher);
 	judge(matcher, now);
 }
 
@@ -652,22 +674,38 @@ static void on_judges(void *context)
 	judge(context, platform_now());
 }
 
-static void open_item(struct matcher *matcher, uint8_t index)
+/* Returns false if out of memory. */
+static bool open_item(struct matcher *matcher, uint8_t index)
 {
 	const struct config *config = matcher->settings.config;
 	struct match_item *item = &matcher->items[index];
 	const struct setup_role *role = &config->setup.roles[config->matches[index].role];
+	const struct poller_settings polled = {.context = item,
+	                                       .rules = rules_of,
+	                                       .start = start,
+	                                       .takes_turns = true,
+	                                       .output = on_output,
+	                                       .ended = on_ended};
 
+	item->matcher = matcher;
 	item->match = &config->matches[index];
 	item->id = name_id(item->match->name);
 	item->is_ours = setup_role_lists(role, config->setup.self) &&
 	                (!match_is_of_windows(item->match) || platform_has_registry());
-	item->due = item->certificate.due = item->sent_at = INSTANT_PAST;
+	item->sent_at = INSTANT_PAST;
 	item->certificate.file.state = MATCH_MISSING;
 	for (uint8_t i = 0; i < MEMBERS_MAX; i++)
 		item->heard[i].at = INSTANT_PAST;
-	if (item->is_ours && (is_command(item) || has_key(item)))
+	item->command = poller_open(matcher->settings.loop, &polled);
+	item->certificate.reader = poller_open(matcher->settings.loop, &polled);
+	if (item->command == nullptr || item->certificate.reader == nullptr)
+		return false;
+	poller_request(item->certificate.reader, INSTANT_PAST);
+	if (item->is_ours && (is_command(item) || has_key(item))) {
 		account_choose(&item->account, item->match->user, NULL);
+		poller_request(item->command, INSTANT_PAST);
+	}
+	return true;
 }
 
 enum code matcher_open(struct matcher **matcher, const struct matcher_settings *settings,
@@ -675,6 +713,7 @@ enum code matcher_open(struct matcher **matcher, const struct matcher_settings *
 {
 	const uint8_t count = settings->config->match_count;
 	uint32_t files = 0;
+	bool has_memory = true;
 	struct matcher *made;
 
 	if (count == 0)
@@ -687,16 +726,14 @@ enum code matcher_open(struct matcher **matcher, const struct matcher_settings *
 	made->opened_at = platform_now();
 	made->pause = pause_of(&settings->config->setup.timing);
 	for (uint8_t i = 0; i < count; i++) {
-		open_item(made, i);
+		has_memory &= open_item(made, i);
 		if (made->items[i].is_ours && !is_command(&made->items[i]) &&
 		    !is_in_store(&made->items[i]))
 			files |= 1u << i;
 	}
 	made->rounds = timer_open(settings->loop, on_round, made);
 	made->judges = timer_open(settings->loop, on_judges, made);
-	made->run =
-	    (struct match_run){.loop = settings->loop, .context = made, .ended = command_ended};
-	enum code code = made->rounds == NULL || made->judges == NULL
+	enum code code = !has_memory || made->rounds == NULL || made->judges == NULL
 	                     ? error_set(error, CODE_SYSTEM, "out of memory")
 	                     : CODE_OK;
 	if (code == CODE_OK && files != 0)
@@ -716,7 +753,10 @@ void matcher_close(struct matcher *matcher)
 		return;
 	timer_close(matcher->rounds);
 	timer_close(matcher->judges);
-	program_close(matcher->run.program);
+	for (uint8_t i = 0; i < matcher->count; i++) {
+		poller_close(matcher->items[i].command);
+		poller_close(matcher->items[i].certificate.reader);
+	}
 	scanner_close(matcher->scanner);
 	free(matcher);
 }

@@ -32,6 +32,7 @@ struct match_heard {
 
 /* One match: what this host has, what the others reported, and what is wrong. */
 struct match_item {
+	struct matcher *matcher;
 	const struct config_match *match;
 	uint64_t id;
 	bool is_ours; /* this host is one of the role's nodes */
@@ -41,13 +42,13 @@ struct match_item {
 	struct match_content content;
 	bool is_key_checked;                /* this worker has checked the private key */
 	char key_problem[ERROR_TEXT_BYTES]; /* what is wrong with the private key, or "" */
-	struct instant due;                 /* when the match's command runs next */
+	struct poller *command;             /* owned; runs the command, or checks the private key */
 	struct account account;             /* the account that runs the command */
 	/* The scanner only notices that the file of a certificate changed; a child reads it. */
 	struct {
 		struct match_content file, content;
 		bool has_content;
-		struct instant due; /* when the certificate is read next, while its file exists */
+		struct poller *reader; /* owned */
 	} certificate;
 	struct match_report report;
 	uint16_t recipients;    /* members that the report has a digest for */

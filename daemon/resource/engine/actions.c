@@ -8,6 +8,7 @@
 #include "config/everywhere.h"
 #include "daemon/resource/address/stale_flows.h"
 #include "daemon/resource/engine/runner_state.h"
+#include "daemon/resource/probe/probe.h"
 #include "daemon/resource/tracking.h"
 
 enum { PAUSE_MS = 1 };
@@ -34,6 +35,18 @@ static void ask_monitor(const struct runner *runner, uint16_t index, enum monito
 		runner->monitors.ask(runner->monitors.context, (uint8_t)index, request);
 }
 
+/* Calls the operation of the kind that is due, unless the probes delay it. */
+static void proceed(struct resource *resource)
+{
+	if (resource->delayed == DELAYED_START && !probing_delays_start(resource)) {
+		resource->delayed = DELAYED_NOTHING;
+		resource->ops->start(resource);
+	} else if (resource->delayed == DELAYED_STOP && !probing_delays_stop(resource)) {
+		resource->delayed = DELAYED_NOTHING;
+		resource->ops->stop(resource);
+	}
+}
+
 static void do_start(struct runner *runner, const struct reconcile_action *action)
 {
 	const struct instance *instance = instance_at(runner, action->instance);
@@ -42,7 +55,9 @@ static void do_start(struct runner *runner, const struct reconcile_action *actio
 	if (instance_was_up(instance) || instance->now.failure != FAILURE_NONE)
 		resource->reason.word = "restart";
 	oversight_start(runner->oversight, resource);
-	resource->ops->start(resource);
+	probing_note_start(resource);
+	resource->delayed = DELAYED_START;
+	proceed(resource);
 }
 
 /* Prepares a stop, and sets the environment of its command. An orphan keeps its recorded epoch. */
@@ -74,15 +89,20 @@ static struct resource *explain_stop(struct runner *runner, const struct reconci
 static void do_stop(struct runner *runner, const struct reconcile_action *action)
 {
 	struct resource *resource = explain_stop(runner, action);
-	if (instance_at(runner, action->instance)->stray.state == STRAY_CLEARED)
+	if (instance_at(runner, action->instance)->stray.state == STRAY_CLEARED) {
 		resource->ops->clear(resource);
-	else
-		resource->ops->stop(resource);
+		return;
+	}
+	probing_note_stop(resource);
+	resource->delayed = DELAYED_STOP;
+	proceed(resource);
 }
 
 static void do_kill(struct runner *runner, const struct reconcile_action *action)
 {
 	struct resource *resource = explain_stop(runner, action);
+	probing_note_stop(resource);
+	resource->delayed = DELAYED_NOTHING;
 	resource->ops->kill(resource, action->span);
 }
 
@@ -99,8 +119,9 @@ static void do_recheck(struct runner *runner, const struct reconcile_action *act
 	const enum instance_state state = instance_at(runner, action->instance)->now.state;
 	if (state != INSTANCE_UP && state != INSTANCE_STARTING)
 		return; /* An earlier action of this step has already begun to stop the resource. */
-	if (resource->ops->recheck == NULL) {
-		runner_listener.report(resource, REPORT_FAILED);
+	const bool needs_kind = probing_needs_kind(resource);
+	if (needs_kind && resource->ops->recheck == NULL) {
+		runner_listener.probed(resource, REPORT_FAILED);
 		return;
 	}
 	if (state == INSTANCE_UP && resource_failed_at(resource).ns == 0)
@@ -110,7 +131,9 @@ static void do_recheck(struct runner *runner, const struct reconcile_action *act
 		/* Report the failure now, so that no dependent starts before the recheck
 		 * answers. */
 		report_found(resource, FOUND_DEAD);
-	resource->ops->recheck(resource);
+	probing_recheck(resource);
+	if (needs_kind)
+		resource->ops->recheck(resource);
 }
 
 static void do_confirm(struct runner *runner, const struct reconcile_action *action)
@@ -342,7 +365,8 @@ static const struct instance *instance_of(const struct resource *resource)
 	return instance_at(resource->owner, resource->instance);
 }
 
-static void on_report(struct resource *resource, enum kind_report report)
+/* Takes a report that holds for the whole resource, from its kind or from its probes. */
+static void take_report(struct resource *resource, enum kind_report report)
 {
 	static const enum input_kind inputs[] = {[REPORT_UP] = INPUT_UP,
 	                                         [REPORT_FAILED] = INPUT_FAILED,
@@ -363,6 +387,14 @@ static void on_report(struct resource *resource, enum kind_report report)
 	}
 	runner_step(resource->owner,
 	            (struct reconcile_input){.kind = kind, .instance = resource->instance});
+}
+
+static void on_kind_report(struct resource *resource, enum kind_report report)
+{
+	if (probing_take_report(resource, report))
+		take_report(resource, report);
+	if (report == REPORT_DOWN)
+		probing_note_down(resource);
 }
 
 static void on_stop_failed(struct resource *resource)
@@ -405,6 +437,7 @@ static void on_observed(struct resource *resource)
 {
 	struct runner *runner = resource->owner;
 	const uint64_t roles = instance_of(resource)->roles & runner->table.listed;
+	probing_note_observation(resource);
 	if (instance_of(resource)->now.failure == FAILURE_SUSPECTED && !resource->is_found_dead &&
 	    resource_failed_at(resource).ns == 0)
 		report_found(resource, FOUND_UP);
@@ -430,7 +463,9 @@ static uint8_t index_of_role(const struct resource *resource)
 	return instance_of(resource)->role;
 }
 
-const struct resource_listener runner_listener = {.report = on_report,
+const struct resource_listener runner_listener = {.report = on_kind_report,
+                                                  .probed = take_report,
+                                                  .proceed = proceed,
                                                   .probe_failed = journal_probe_failed,
                                                   .fitness = on_fitness,
                                                   .penalty = on_penalty,

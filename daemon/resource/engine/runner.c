@@ -296,6 +296,21 @@ static enum code open_resource(struct runner *runner, struct resource *resource,
 	return code;
 }
 
+static void close_resource(struct resource *resource)
+{
+	resource->ops->close(resource);
+	probing_close(resource);
+}
+
+static enum code open_with_probes(struct resource *resource, struct error *error)
+{
+	TRY(resource->ops->open(resource, error));
+	const enum code code = probing_open(resource, error);
+	if (code != CODE_OK)
+		close_resource(resource);
+	return code;
+}
+
 /* Opens a configured resource that a role lists. A resource that can only be a stray here is opened
  * without its probes and its agent's advice. */
 static enum code open_configured(struct runner *runner, uint8_t index, struct error *error)
@@ -307,7 +322,7 @@ static enum code open_configured(struct runner *runner, uint8_t index, struct er
 	resource->config = &runner->context.config->resources[index];
 	resource->ops = resource_kind(resource->config->type);
 	return open_resource(runner, resource, index,
-	                     (roles & runner->table.listed) != 0 ? probing_open : script_open,
+	                     (roles & runner->table.listed) != 0 ? open_with_probes : script_open,
 	                     error);
 }
 
@@ -388,8 +403,10 @@ static enum code adopt_configured(struct runner *runner, const struct run_record
 			if (records->adopted[k].successor == index &&
 			    records->adopted[k].role != records->all[k].role)
 				tracking_hand_over(resource);
+		probing_restore(resource);
 		if (resource->ops->adopt(resource, &input.found, error) != CODE_OK)
 			return error_wrap(error, "adopting resource %s", resource->config->name);
+		input.found = probing_adopt(resource, input.found);
 		tracking_update(resource, MARK_UNCHANGED);
 		const bool is_suspected = instance->now.failure == FAILURE_SUSPECTED &&
 		                          resource_failed_at(resource).ns != 0;
@@ -596,7 +613,7 @@ void runner_close(struct runner *runner, void (*closed)(void *context), void *co
 	runner->is_busy = true; /* This keeps any further action from being executed. */
 	for (uint16_t i = 0; i < INSTANCES_MAX; i++)
 		if (runner->resources[i] != NULL)
-			runner->resources[i]->ops->close(runner->resources[i]);
+			close_resource(runner->resources[i]);
 	for (uint8_t r = 0; r < runner->context.config->setup.role_count; r++)
 		hook_close(runner->roles[r].hook);
 	timer_close(runner->alarm);

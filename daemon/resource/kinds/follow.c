@@ -15,30 +15,35 @@
 #include "config/print.h"
 #include "config/text.h"
 #include "daemon/base/timer.h"
-#include "daemon/child/program.h"
+#include "daemon/child/poller.h"
 #include "daemon/resource/kinds/service_action.h"
 #include "daemon/resource/probe/node.h"
 #include "daemon/resource/task.h"
 
+/* Where the followed system was last found. */
+enum whereabouts {
+	WHERE_UNKNOWN, /* no check has answered since the worker started */
+	WHERE_ADOPTED, /* nor has one yet, but an earlier worker has found the system here */
+	WHERE_HERE,
+	WHERE_NOT_HERE,
+};
+
 struct follow {
 	struct resource *resource;
-	struct account account;  /* the account that the command runs as */
-	struct program *program; /* owned, as are the timers; NULL if no program is running */
-	struct timer *next;
-	struct timer *silence; /* fires when the last answer about a service is too old */
-	unsigned late;         /* consecutive runs that timed out */
-	bool is_known;         /* a check has given an answer since the worker started */
-	bool is_here;
+	struct account account; /* the account that the command runs as */
+	struct poller *poller;  /* owned */
+	struct timer *silence;  /* owned; fires when the last answer about a service is too old */
+	enum whereabouts where;
 	bool is_starting; /* the role's start waits for the first answer */
-	bool is_adopted;  /* an earlier worker has found the followed system here */
 };
 
 static void answer_start(struct follow *follow)
 {
-	if (!follow->is_starting || !follow->is_known)
+	if (!follow->is_starting || follow->where == WHERE_UNKNOWN ||
+	    follow->where == WHERE_ADOPTED)
 		return;
 	follow->is_starting = false;
-	if (follow->is_here)
+	if (follow->where == WHERE_HERE)
 		resource_report(follow->resource, REPORT_UP);
 	else
 		resource_report_problem(follow->resource, REPORT_FAILED, "%s",
@@ -50,8 +55,7 @@ static void conclude(struct follow *follow, bool is_here, bool is_answer, const 
 {
 	follow->resource->is_elsewhere = !is_here && is_answer;
 	resource_set_unmonitored(follow->resource, MONITOR_STATUS, "");
-	follow->is_known = true;
-	follow->is_here = is_here;
+	follow->where = is_here ? WHERE_HERE : WHERE_NOT_HERE;
 	node_probes_set_presence(follow->resource, is_here, why);
 	answer_start(follow);
 }
@@ -114,7 +118,7 @@ static void catch_up_hear(struct resource *resource, const struct network_change
  * role. */
 static void take_missed_run(struct follow *follow, const char *why)
 {
-	const bool was_here = follow->is_known ? follow->is_here : follow->is_adopted;
+	const bool was_here = follow->where == WHERE_HERE || follow->where == WHERE_ADOPTED;
 	if (was_here && resource_may_act(follow->resource))
 		resource_set_unmonitored(follow->resource, MONITOR_STATUS, why);
 	else
@@ -124,22 +128,21 @@ static void take_missed_run(struct follow *follow, const char *why)
 static void on_ended(void *context, const struct program_end *end)
 {
 	struct follow *follow = context;
+	if (!follows_command(follow))
+		return; /* The watcher of a service answers by its output. */
 	const bool is_answer = end->problem[0] == '\0' && !end->is_late && end->child.exited;
 	const bool is_here = is_answer && end->child.status == 0;
 	const bool has_missed = end->problem[0] != '\0' || end->child.failed_to_load;
 	char why[DETAIL_BYTES] = "the command ";
 	program_describe(end, &(struct given){.resource = follow->resource->config},
 	                 why + strlen(why), sizeof why - strlen(why));
-	program_close(follow->program);
-	follow->program = NULL;
-	timer_set(follow->next, follow->resource->config->status_interval);
 	if (has_missed) {
 		take_missed_run(follow, why);
 		return;
 	}
-	follow->late = end->is_late ? follow->late + 1 : 0;
 	/* A run that timed out proves nothing, so the last answer stays valid for a while. */
-	if (end->is_late && follow->is_here && follow->late < follow->resource->config->status_fall)
+	if (end->is_late && follow->where == WHERE_HERE &&
+	    poller_state(follow->poller)->timeouts < follow->resource->config->status_fall)
 		return;
 	conclude(follow, is_here, is_answer, why);
 }
@@ -151,12 +154,8 @@ static void run_command(struct follow *follow)
 	struct error error;
 	task_call_fill(&call, follow->resource, "status", &config->start,
 	               account_user(&follow->account));
-	const struct program_events events = {.context = follow, .ended = on_ended};
-	if (program_start(&follow->program, follow->resource->context->loop, &call.options,
-	                  config->status_timeout, &events, &error) == CODE_OK)
-		return;
-	timer_set(follow->next, config->status_interval);
-	take_missed_run(follow, error.text);
+	if (poller_run(follow->poller, &call.options, &error) != CODE_OK)
+		take_missed_run(follow, error.text);
 }
 
 /* Following a service. A helper process reports the service's state (service_follow). That process
@@ -177,7 +176,7 @@ static void on_sight(void *context, const char *line)
 	struct follow *follow = context;
 	const enum service_sight sight = service_sight_read(line);
 	char why[DETAIL_BYTES];
-	if (sight == SIGHT_UNKNOWN)
+	if (follows_command(follow) || sight == SIGHT_UNKNOWN)
 		return;
 	const char *text = line + strcspn(line, ":") + 1;
 	await_answer(follow);
@@ -189,8 +188,10 @@ static void on_sight(void *context, const char *line)
 static void replace_watcher(void *context)
 {
 	struct follow *follow = context;
-	if (follow->program != NULL)
-		program_kill(follow->program);
+	if (!follows_command(follow) && poller_is_busy(follow->poller))
+		poller_discard(
+		    follow->poller,
+		    instant_plus(platform_now(), follow->resource->config->status_interval));
 }
 
 static void on_silence(void *context)
@@ -204,15 +205,6 @@ static void on_silence(void *context)
 	conclude(follow, false, false, why);
 }
 
-static void on_watcher_ended(void *context, const struct program_end *end)
-{
-	struct follow *follow = context;
-	(void)end;
-	program_close(follow->program);
-	follow->program = NULL;
-	timer_set(follow->next, follow->resource->config->status_interval);
-}
-
 static void watch_service(struct follow *follow)
 {
 	const struct resource *resource = follow->resource;
@@ -222,27 +214,35 @@ static void watch_service(struct follow *follow)
 	                                      .environment = (const char *const[]){NULL},
 	                                      .directory = "",
 	                                      .name = "follow"};
-	const struct program_events events = {
-	    .context = follow, .line = on_sight, .cut = replace_watcher, .ended = on_watcher_ended};
 	command_begin_self(&command, "unit", "follow");
 	command_add(&command, resource->config->followed_unit);
-	if (program_start(&follow->program, resource->context->loop, &options, PROGRAM_NO_LIMIT,
-	                  &events, &error) == CODE_OK)
-		return;
-	timer_set(follow->next, resource->config->status_interval);
-	if (!follow->is_here && follow->is_known)
+	if (poller_run(follow->poller, &options, &error) != CODE_OK &&
+	    follow->where == WHERE_NOT_HERE)
 		conclude(follow, false, false, error.text);
 }
 
-static void on_next(void *context)
+static void check(void *context)
 {
 	struct follow *follow = context;
-	if (follows_command(follow))
+	if (follows_command(follow)) {
 		run_command(follow);
-	else if (follows_address(follow))
+	} else if (follows_address(follow)) {
+		/* After the first search, the network's events say when to search again. */
+		poller_finish(follow->poller, RUN_SUCCEEDED);
+		poller_discard(follow->poller, INSTANT_NEVER);
 		search_address(follow);
-	else
+	} else {
 		watch_service(follow);
+	}
+}
+
+static struct polling_rules rules_of(const void *context)
+{
+	const struct follow *follow = context;
+	const struct config_resource *config = follow->resource->config;
+	return (struct polling_rules){.interval = config->status_interval,
+	                              .timeout = follows_command(follow) ? config->status_timeout
+	                                                                 : (struct span){0}};
 }
 
 /* --- resource_ops */
@@ -272,7 +272,8 @@ static enum code follow_adopt(struct resource *resource, enum found *found, stru
 {
 	struct follow *follow = resource->kind;
 	(void)error;
-	follow->is_adopted = true;
+	if (follow->where == WHERE_UNKNOWN)
+		follow->where = WHERE_ADOPTED;
 	*found = FOUND_UP;
 	return CODE_OK;
 }
@@ -280,9 +281,8 @@ static enum code follow_adopt(struct resource *resource, enum found *found, stru
 static void follow_close(struct resource *resource)
 {
 	struct follow *follow = resource->kind;
-	timer_close(follow->next);
+	poller_close(follow->poller);
 	timer_close(follow->silence);
-	program_close(follow->program);
 	free(follow);
 }
 
@@ -293,9 +293,15 @@ static enum code follow_open(struct resource *resource, struct error *error)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	follow->resource = resource;
 	resource->kind = follow;
-	follow->next = timer_open(resource->context->loop, on_next, follow);
+	follow->poller =
+	    poller_open(resource->context->loop, &(struct poller_settings){.context = follow,
+	                                                                   .rules = rules_of,
+	                                                                   .start = check,
+	                                                                   .line = on_sight,
+	                                                                   .cut = replace_watcher,
+	                                                                   .ended = on_ended});
 	follow->silence = timer_open(resource->context->loop, on_silence, follow);
-	if (follow->next == NULL || follow->silence == NULL) {
+	if (follow->poller == nullptr || follow->silence == NULL) {
 		follow_close(resource);
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	}
@@ -306,7 +312,7 @@ static enum code follow_open(struct resource *resource, struct error *error)
 	if (!follows_command(follow) && !follows_address(follow))
 		await_answer(follow);
 	if (resource->is_fit)
-		timer_set(follow->next, (struct span){0});
+		poller_request(follow->poller, platform_now());
 	return CODE_OK;
 }
 

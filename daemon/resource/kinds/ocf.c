@@ -316,7 +316,7 @@ static void ocf_start(struct resource *resource)
 		return;
 	}
 	script->phase = SCRIPT_PREPARING;
-	script->never_started = true;
+	script->start_effect = START_NEVER_RAN;
 }
 
 static enum code ocf_open(struct resource *resource, struct error *error)

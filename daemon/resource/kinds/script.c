@@ -33,11 +33,9 @@ static void put_behind_gate(struct script *script)
 		resource_has_processes(script->resource, &processes);
 }
 
-static void watch_on(struct script *script)
+static bool has_status(const struct script *script)
 {
-	put_behind_gate(script);
-	if (script->resource->config->status.word_count > 0)
-		timer_set(script->next, resource_times(script->resource).interval);
+	return script->resource->config->status.word_count > 0;
 }
 
 /* --- results of commands */
@@ -45,16 +43,17 @@ static void watch_on(struct script *script)
 static void enter_running(struct script *script)
 {
 	struct resource *resource = script->resource;
+	const struct instant now = platform_now();
+	const struct instant first = instant_plus(now, resource_times(resource).interval);
 	script->phase = SCRIPT_RUNNING;
-	script->start_ended = true;
+	script->start_progress = START_ENDED;
 	/* A watch command does not exit while all is well, so no first status is awaited. */
-	if (resource->config->status.word_count > 0 && resource->config->watch.word_count == 0)
-		resource->first_status_at =
-		    instant_plus(platform_now(), resource_times(resource).interval);
-	script->late = 0;
-	script->seen_up_at = script->asked_at = platform_now();
-	script->is_status_late = script->is_observed = false;
-	watch_on(script);
+	if (has_status(script) && resource->config->watch.word_count == 0)
+		resource->first_status_at = first;
+	script->seen_up_at = now;
+	script->is_observed = false;
+	put_behind_gate(script);
+	poller_begin(script->status, has_status(script) ? first : INSTANT_NEVER, (struct span){0});
 }
 
 void script_retime(struct resource *resource)
@@ -65,7 +64,7 @@ void script_retime(struct resource *resource)
 	    resource->first_status_at.ns == 0 || !instant_before(due, resource->first_status_at))
 		return;
 	resource->first_status_at = due;
-	watch_on(script);
+	poller_request(script->status, due);
 }
 
 static bool says_not_installed(const struct script *script, const struct task_end *end)
@@ -98,7 +97,7 @@ static void report_failure(struct script *script, enum script_action which, cons
 
 static void finish_start(struct script *script)
 {
-	script->never_started = script->not_installed = false;
+	script->start_effect = START_MAY_HAVE_ACTED;
 	script->resource->failed_at = (struct instant){0};
 	/* Record that the script is up, or a later worker would not know how the start ended. */
 	(void)script_task_record(script->resource, SCRIPT_IS_UP, NULL);
@@ -110,30 +109,35 @@ static void finish_start(struct script *script)
 static void ask_after_start(struct script *script)
 {
 	struct error error;
-	script->start_ended = true;
+	script->start_progress = START_ENDED;
 	script->commands[COMMAND_STATUS].is_probe = true;
 	if (run(script, COMMAND_STATUS, &error) != CODE_OK)
 		resource_report_problem(script->resource, REPORT_FAILED, "%s", error.text);
 }
 
+static enum start_effect effect_of(const struct script *script, const struct task_end *end)
+{
+	if (end->exited && end->number != 0 && end->number == dialect_of(script)->put_off)
+		return START_PUT_OFF;
+	if (end->never_began)
+		return START_NEVER_RAN;
+	return says_not_installed(script, end) ? START_NOT_INSTALLED : START_MAY_HAVE_ACTED;
+}
+
 static void start_ended(struct script *script, const char *problem)
 {
 	const struct task_end end = task_end(script->commands[COMMAND_START].task);
-	/* These facts are recorded even for an interrupted start, because the stop depends on
-	 * them. */
-	script->is_put_off =
-	    end.exited && end.number != 0 && end.number == dialect_of(script)->put_off;
-	script->never_started = end.never_began || script->is_put_off;
-	script->not_installed = says_not_installed(script, &end);
+	/* The effect is recorded even for an interrupted start, because the stop depends on it. */
+	script->start_effect = effect_of(script, &end);
 	/* Remove the run record, or a later worker would insist on running `stop`, whose program
 	 * may be missing too. */
-	if (script->never_started)
+	if (script->start_effect == START_NEVER_RAN || script->start_effect == START_PUT_OFF)
 		tracking_remove(script->resource, "script");
 	if (script->phase != SCRIPT_STARTING)
 		return;
-	if (script->is_put_off)
+	if (script->start_effect == START_PUT_OFF)
 		script_task_kill(&script->commands[COMMAND_START]); /* see on_command_gone */
-	else if (script->is_start_adopted)
+	else if (script->start_progress == START_ADOPTED)
 		ask_after_start(script);
 	else if (problem != NULL)
 		report_failure(script, COMMAND_START, problem);
@@ -148,11 +152,9 @@ static void observe(struct script *script)
 {
 	if (script->phase != SCRIPT_RUNNING)
 		return;
-	const bool is_urgent = !script->is_observed && script->resource->mark.up_at.ns != 0;
-	if (dialect_of(script)->observer == NULL)
-		watch_on(script);
-	else
-		timer_set(script->next, is_urgent ? (struct span){0} : OBSERVE_AGAIN);
+	if (!script->is_observed && script->resource->mark.up_at.ns != 0 &&
+	    dialect_of(script)->observer != NULL)
+		poller_hasten(script->status);
 	script->is_observed = true;
 }
 
@@ -164,19 +166,39 @@ static void skip_status(struct script *script, const char *problem)
 	text_append(why, sizeof why,
 	            "cannot run its status command, so stopping it may fail too: %s", problem);
 	resource_set_unmonitored(script->resource, MONITOR_STATUS, why);
-	watch_on(script);
+}
+
+/* Takes the result of a periodic `status`, unless that has timed out or was discarded. */
+static void take_status(struct script *script, const struct task_end *end, const char *problem)
+{
+	if (!poller_answer(script->status, end->could_not_run ? RUN_MISSED
+	                                   : problem == NULL  ? RUN_SUCCEEDED
+	                                                      : RUN_FAILED))
+		return;
+	if (end->could_not_run) {
+		skip_status(script, problem);
+		return;
+	}
+	resource_set_unmonitored(script->resource, MONITOR_STATUS, "");
+	if (problem == NULL) {
+		script->seen_up_at = poller_state(script->status)->began;
+		script->is_observed = false;
+		put_behind_gate(script);
+		tracking_observe(script->resource, true);
+		return;
+	}
+	if (!script->is_observed)
+		report_failure(script, COMMAND_STATUS, problem);
+	observe(script);
 }
 
 static void status_ended(struct script *script, const char *problem)
 {
-	const struct task *task = script->commands[COMMAND_STATUS].task;
-	if ((script->phase == SCRIPT_RUNNING && !script->is_status_late) ||
-	    script->phase == SCRIPT_VERIFYING)
+	const struct task_end end = task_end(script->commands[COMMAND_STATUS].task);
+	if (script->phase == SCRIPT_VERIFYING) {
 		timer_stop(script->limit);
-	if (script->phase == SCRIPT_VERIFYING && task != NULL) {
-		const struct task_end end = task_end(task);
 		script->verdict =
-		    script->not_installed && says_not_installed(script, &end)
+		    script->start_effect == START_NOT_INSTALLED && says_not_installed(script, &end)
 			? STATUS_NOT_RUNNING
 			: dialect_of(script)->verdict(end.exited, end.number, end.last_line);
 	}
@@ -184,31 +206,12 @@ static void status_ended(struct script *script, const char *problem)
 	script_task_kill(&script->commands[COMMAND_STATUS]);
 	if (problem == NULL)
 		script->resource->first_status_at = (struct instant){0};
-	if (script->phase == SCRIPT_STARTING && script->is_start_adopted) {
-		if (problem == NULL)
-			finish_start(script);
-		else
-			report_failure(script, COMMAND_STATUS, problem);
-		return;
-	}
-	if (script->phase != SCRIPT_RUNNING || script->is_status_late)
-		return;
-	if (task != NULL && task_end(task).could_not_run) {
-		skip_status(script, problem);
-		return;
-	}
-	script->late = 0;
-	resource_set_unmonitored(script->resource, MONITOR_STATUS, "");
-	if (problem == NULL) {
-		script->seen_up_at = script->asked_at;
-		script->is_observed = false;
-		tracking_observe(script->resource, true);
-		watch_on(script);
-		return;
-	}
-	if (!script->is_observed)
+	if (script->phase != SCRIPT_STARTING || script->start_progress != START_ENDED)
+		take_status(script, &end, problem);
+	else if (problem == NULL)
+		finish_start(script);
+	else
 		report_failure(script, COMMAND_STATUS, problem);
-	observe(script);
 }
 
 static void on_command_ended(void *context, enum script_action which, const char *problem)
@@ -224,7 +227,9 @@ static void on_command_ended(void *context, enum script_action which, const char
 static void on_command_gone(void *context)
 {
 	struct script *script = context;
-	if (script->phase == SCRIPT_STARTING && script->is_put_off &&
+	if (script->commands[COMMAND_STATUS].task == NULL)
+		poller_gone(script->status);
+	if (script->phase == SCRIPT_STARTING && script->start_effect == START_PUT_OFF &&
 	    script->commands[COMMAND_START].task == NULL) {
 		script->phase = SCRIPT_STOPPED;
 		resource_report(script->resource, REPORT_REFUSED);
@@ -233,85 +238,93 @@ static void on_command_gone(void *context)
 	}
 }
 
-static struct span status_limit(const struct script *script)
+/* --- the periodic `status` */
+
+static struct polling_rules status_rules(const void *context)
 {
+	const struct script *script = context;
 	const struct config_resource *config = script->resource->config;
-	return config->watch.word_count > 0 ? config->watch_timeout
-	                                    : resource_times(script->resource).status;
+	const struct action_times times = resource_times(script->resource);
+	const bool has_observer = script->is_observed && dialect_of(script)->observer != nullptr;
+	return (struct polling_rules){
+	    .interval = has_observer ? OBSERVE_AGAIN : times.interval,
+	    .timeout = config->watch.word_count > 0 ? config->watch_timeout : times.status};
 }
 
 static void on_watch_heard(void *context)
 {
 	struct script *script = context;
-	const struct task *task = script->commands[COMMAND_STATUS].task;
-	if (script->phase != SCRIPT_RUNNING || task_has_ended(task) || script->is_status_late)
+	if (poller_state(script->status)->state != POLLING_RUNNING)
 		return;
-	script->late = 0;
 	resource_set_unmonitored(script->resource, MONITOR_STATUS, "");
-	timer_set(script->limit, status_limit(script));
+	poller_heard(script->status);
 }
 
-/* Counts a `status` that timed out. A single timeout proves nothing about the resource, because the
- * host may just be busy. */
-static void count_late(struct script *script)
+/* Counts a `status` that timed out, or that cannot be killed, as on a hung disk. A single timeout
+ * proves nothing about the resource, because the host may just be busy. */
+static void count_late(void *context, bool)
 {
+	struct script *script = context;
 	struct resource *resource = script->resource;
-	const unsigned late = ++script->late, fall = resource->config->status_fall;
-	char limit[SPAN_TEXT_BYTES], times[32] = "";
-	span_text(status_limit(script), limit);
+	const unsigned late = poller_state(script->status)->timeouts;
+	const unsigned fall = resource->config->status_fall;
+	char times[32] = "";
 	if (late > 1)
-		snprintf(times, sizeof times, " %u times in a row", late);
-	snprintf(resource->detail, DETAIL_BYTES, "status took longer than %s%s", limit, times);
-	if (late >= fall) {
-		if (!script->is_observed) {
-			date_failure(script);
-			resource_report(resource, REPORT_FAILED);
-		}
-		observe(script);
+		(void)snprintf(times, sizeof times, " %u times in a row", late);
+	(void)snprintf(resource->detail, DETAIL_BYTES, "status took longer than %s%s",
+	               span_string(status_rules(script).timeout).text, times);
+	if (late < fall) {
+		resource->listener->probe_failed(resource, fall);
+		resource->detail[0] = '\0';
+		put_behind_gate(script);
 		return;
 	}
-	resource->listener->probe_failed(resource, fall);
-	resource->detail[0] = '\0';
-	watch_on(script);
-	/* Restart the timeout, so that a `status` that cannot be killed, as on a hung disk, counts
-	 * as late again. */
-	timer_set(script->limit, status_limit(script));
+	if (!script->is_observed) {
+		date_failure(script);
+		resource_report(resource, REPORT_FAILED);
+	}
+	observe(script);
 }
 
-static void ask_status(struct script *script)
+static void ask_status(void *context)
 {
+	struct script *script = context;
 	struct script_task *status = &script->commands[COMMAND_STATUS];
 	struct command observer;
 	struct error error;
-	script->is_status_late = false;
-	if (script->is_observed && dialect_of(script)->observer != NULL) {
+	/* Processes may be left of the `status` that has judged the start. */
+	if (status->task != nullptr) {
+		(void)poller_answer(script->status, RUN_MISSED);
+		return;
+	}
+	if (script->is_observed && dialect_of(script)->observer != nullptr) {
 		dialect_of(script)->observer(script->resource, &observer);
 		status->instead = &observer;
 	}
-	script->asked_at = platform_now();
+	status->is_probe = false;
 	const enum code code = run(script, COMMAND_STATUS, &error);
-	status->instead = NULL;
-	if (code != CODE_OK)
-		skip_status(script, error.text);
-	else
-		timer_set(script->limit, status_limit(script));
+	status->instead = nullptr;
+	if (code == CODE_OK)
+		return;
+	poller_finish(script->status, RUN_MISSED);
+	skip_status(script, error.text);
 }
+
+/* A stop kills `status` itself. */
+static void kill_status(void *context)
+{
+	struct script *script = context;
+	if (script->phase == SCRIPT_RUNNING)
+		script_task_kill(&script->commands[COMMAND_STATUS]);
+}
+
+/* --- the timers of a stop */
 
 static void on_next(void *context)
 {
 	struct script *script = context;
-	if (script->phase == SCRIPT_RESTING) {
+	if (script->phase == SCRIPT_RESTING)
 		script_stop_retry(script);
-		return;
-	}
-	if (script->phase != SCRIPT_RUNNING)
-		return;
-	script->commands[COMMAND_STATUS].is_probe = false;
-	/* Do not run `status` again while processes of its last run remain. */
-	if (script->commands[COMMAND_STATUS].task != NULL)
-		watch_on(script);
-	else
-		ask_status(script);
 }
 
 static void on_limit(void *context)
@@ -323,10 +336,7 @@ static void on_limit(void *context)
 	}
 	if (script->phase == SCRIPT_ENDING)
 		script_task_kill(&script->commands[COMMAND_STOP]);
-	if (script_task_kill(&script->commands[COMMAND_STATUS]) || script->phase != SCRIPT_RUNNING)
-		return;
-	script->is_status_late = true;
-	count_late(script);
+	script_task_kill(&script->commands[COMMAND_STATUS]);
 }
 
 /* Kills the script's processes in a forced release, except for `stop` and the `status` that
@@ -347,9 +357,9 @@ void script_start(struct resource *resource)
 {
 	struct script *script = resource->kind;
 	struct error error;
-	script->is_forced = script->start_ended = script->is_start_adopted = false;
-	script->is_put_off = false;
-	script->never_started = script->not_installed = script->left_processes = false;
+	script->is_forced = script->left_processes = false;
+	script->start_progress = START_UNFINISHED;
+	script->start_effect = START_MAY_HAVE_ACTED;
 	resource->mark = (struct service_mark){0};
 	resource->silent_for = resource->unchecked_for = (struct span){0};
 	enum code code = script_task_record(resource, SCRIPT_BEGINS, &error);
@@ -363,9 +373,9 @@ void script_start(struct resource *resource)
 	put_behind_gate(script);
 	if (code == CODE_OK)
 		code = run(script, COMMAND_START, &error);
-	script->never_started = code != CODE_OK;
 	if (code == CODE_OK)
 		return;
+	script->start_effect = START_NEVER_RAN;
 	tracking_remove(resource, "script");
 	resource_report_problem(resource, REPORT_FAILED, "%s", error.text);
 }
@@ -412,7 +422,8 @@ enum code script_adopt(struct resource *resource, enum found *found, struct erro
 	resource->may_run = resource->is_stop_final && !record.is_up;
 	*found = find_state(resource, &record);
 	script->is_left_over = *found == FOUND_REMAINS;
-	script->start_ended = record.is_up || record.is_stopping;
+	script->start_progress =
+	    record.is_up || record.is_stopping ? START_ENDED : START_UNFINISHED;
 	/* The message says "last seen" because only the run record was read: the resource may have
 	 * stopped while no worker was running. */
 	if (*found != FOUND_REMAINS)
@@ -421,7 +432,7 @@ enum code script_adopt(struct resource *resource, enum found *found, struct erro
 		          resource->config->name, *found == FOUND_STARTING ? "starting" : "up");
 	if (*found == FOUND_STARTING) {
 		script->phase = SCRIPT_STARTING;
-		script->is_start_adopted = true;
+		script->start_progress = START_ADOPTED;
 	}
 	if (*found != FOUND_UP) {
 		put_behind_gate(script);
@@ -430,7 +441,7 @@ enum code script_adopt(struct resource *resource, enum found *found, struct erro
 	resource->manual_stop =
 	    (struct manual_stop){.since = record.stopped_at, .until = record.grace_end};
 	memcpy(resource->manual_stop.by, record.stopped_by, sizeof resource->manual_stop.by);
-	if (resource->config->status.word_count > 0)
+	if (has_status(script))
 		tracking_restore_failure(resource, &record);
 	enter_running(script);
 	/* Move the last sign of life back by one interval: the previous worker's last `status` may
@@ -450,8 +461,7 @@ void script_reload(struct resource *resource, struct reload_answer answer)
 static void check_after_start(struct script *script)
 {
 	const struct task *start = script->commands[COMMAND_START].task;
-	if (script->resource->config->status.word_count == 0 ||
-	    script->commands[COMMAND_STATUS].task != NULL ||
+	if (!has_status(script) || script->commands[COMMAND_STATUS].task != NULL ||
 	    (start != NULL && !task_has_ended(start))) {
 		resource_report(script->resource, REPORT_FAILED);
 		return;
@@ -459,7 +469,6 @@ static void check_after_start(struct script *script)
 	/* Let `status` decide whether the resource is up, in the same way as for a start that was
 	 * adopted from an earlier worker. */
 	script->phase = SCRIPT_STARTING;
-	script->is_start_adopted = true;
 	ask_after_start(script);
 }
 
@@ -470,14 +479,16 @@ void script_recheck(struct resource *resource)
 		check_after_start(script);
 		return;
 	}
-	/* Kill the command that observes the failed resource, and have its exit ignored so that it
-	 * is not taken for a status. */
-	if (script->is_observed) {
-		script->is_status_late = true;
-		script_task_kill(&script->commands[COMMAND_STATUS]);
+	if (!has_status(script)) {
+		if (resource->failed_at.ns != 0)
+			resource_report(resource, REPORT_FAILED);
+		return;
 	}
+	/* The exit of the command that observes the failed resource is not a status. */
+	if (script->is_observed)
+		poller_discard(script->status, INSTANT_PAST);
 	script->is_observed = false;
-	on_next(script);
+	poller_hasten(script->status);
 }
 
 /* Marks the stop of a script that is believed to be down as a precaution: it may have been started
@@ -487,7 +498,10 @@ static void note_precaution(struct script *script)
 	if (script->phase != SCRIPT_STOPPED || script->is_left_over)
 		return;
 	script->was_down = true;
-	script->never_started = !script->has_account;
+	if (!script->has_account)
+		script->start_effect = START_NEVER_RAN;
+	else if (script->start_effect != START_NOT_INSTALLED)
+		script->start_effect = START_MAY_HAVE_ACTED;
 	script->is_forced = script->left_processes = false;
 }
 
@@ -560,6 +574,7 @@ void script_close(struct resource *resource)
 	for (int i = 0; i < COMMANDS; i++)
 		script_task_close(&script->commands[i]);
 	script_reload_close(&script->reload);
+	poller_close(script->status);
 	timer_close(script->next);
 	timer_close(script->limit);
 	timer_close(script->sweep);
@@ -574,11 +589,18 @@ enum code script_open(struct resource *resource, struct error *error)
 	script->resource = resource;
 	resource->kind = script;
 	resource->stop_time = stop_time_find(resource->context->handover, resource->config);
+	script->status = poller_open(resource->context->loop,
+	                             &(struct poller_settings){.context = script,
+	                                                       .rules = status_rules,
+	                                                       .start = ask_status,
+	                                                       .kill = kill_status,
+	                                                       .timed_out = count_late});
 	script->next = timer_open(resource->context->loop, on_next, script);
 	script->limit = timer_open(resource->context->loop, on_limit, script);
 	script->sweep = timer_open(resource->context->loop, on_sweep, script);
 	script_stop_init(script);
-	if (script->next == NULL || script->limit == NULL || script->sweep == NULL) {
+	if (script->status == NULL || script->next == NULL || script->limit == NULL ||
+	    script->sweep == NULL) {
 		script_close(resource);
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	}

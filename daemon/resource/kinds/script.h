@@ -7,6 +7,7 @@
 #pragma once
 
 #include "daemon/base/timer.h"
+#include "daemon/child/poller.h"
 #include "daemon/resource/kinds/script_command.h"
 #include "daemon/resource/orphan.h"
 #include "daemon/resource/resource.h"
@@ -23,6 +24,22 @@ enum script_phase {
 	SCRIPT_RESTING,   /* the resource is not proven down; waiting to repeat `stop` */
 };
 
+enum start_progress {
+	START_UNFINISHED, /* `start` is running, has failed, or has not begun */
+	START_ADOPTED,    /* an earlier worker ran `start`, so its exit status will be lost */
+	START_ENDED,      /* `start` has exited with status 0, or `status` is to judge it */
+};
+
+/* What `start` may have left for a stop to undo. */
+enum start_effect {
+	START_MAY_HAVE_ACTED,
+	START_NOT_INSTALLED, /* it reported that its software is missing; see struct dialect */
+	START_NEVER_RAN,     /* its program has not run, so there is nothing to stop */
+	START_PUT_OFF,       /* it has done nothing, and is to be repeated */
+};
+
+enum stop_result { STOP_SUCCEEDED, STOP_FAILED, STOP_TIMED_OUT };
+
 enum clearance { NOT_CLEARED, CLEAR_ASKED, CLEAR_CHECKING };
 
 /* The interval between kill attempts: a killed process dies quickly, but may have started
@@ -34,35 +51,26 @@ struct script {
 	struct script_task commands[COMMANDS];
 	struct script_reload reload;
 	enum script_phase phase;
-	bool start_ended;   /* `start` has exited by itself with status 0 */
-	bool never_started; /* the program of `start` has not run, so there is nothing to stop */
-	bool is_put_off;    /* `start` has done nothing, and is to be repeated */
-	/* `start` reported that its software is not installed; see struct dialect */
-	bool not_installed;
+	enum start_progress start_progress;
+	enum start_effect start_effect;
 	/* processes of `start` ran until the stop, so their exit shows that it is down */
 	bool left_processes;
 	bool has_account; /* the user that the commands run as exists */
 	bool was_down; /* the stop is only a precaution: there is no sign that the resource runs */
 	/* an earlier worker left the script; it may be running although `phase` is stopped */
 	bool is_left_over;
-	/* `start` was run by an earlier worker, so its exit status is lost */
-	bool is_start_adopted;
 	/* `stop` was run by an earlier worker; it may finish, and is then run again */
 	bool is_stop_adopted;
 	bool is_forced;
 	/* the unit may have left work although it is inactive; see service_sweep.h */
 	bool is_sweeping;
-	/* the last `status` timed out and was killed, so its result is ignored */
-	bool is_status_late;
+	struct poller *status; /* owned; runs `status` or `watch` during SCRIPT_RUNNING */
 	bool is_observed; /* the resource has failed, and `status` only watches for its recovery */
-	unsigned late;    /* consecutive timeouts of `status` while the resource is up */
-	struct instant asked_at; /* when the last `status` began */
 	/* when the last successful `status` began, or else when `start` ended */
 	struct instant seen_up_at;
-	bool stop_failed;
+	enum stop_result stop_result; /* of the last `stop` command */
 	/* the service can be killed, so a release does not depend on how long `stop` takes */
 	bool ends_in_time;
-	bool stop_was_killed;
 	enum clearance clearance; /* the progress of an operator's `clear` after a failed stop */
 	/* `status` is polled while the processes that `start` left may still exit by themselves */
 	bool is_sparing;
@@ -74,8 +82,8 @@ struct script {
 	unsigned kill_attempts;
 	struct instant stop_began; /* when the last stop attempt began */
 	struct span rest;          /* the delay before the next stop attempt */
-	struct timer *next;        /* owned; starts the next `status` or the next stop attempt */
-	struct timer *limit;       /* owned; the timeout of the running `status` or `stop` */
+	struct timer *next;        /* owned; starts the next stop attempt */
+	struct timer *limit;       /* owned; the timeout of `stop`, or of the `status` after it */
 	/* owned; fires when a forced release must kill the processes of `start` */
 	struct timer *sweep;
 	struct account account;

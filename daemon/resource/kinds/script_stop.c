@@ -42,7 +42,7 @@ enum { KILL_ATTEMPTS_MAX = 250 };
 static bool has_processes(const struct script *script)
 {
 	const struct task *start = script->commands[COMMAND_START].task;
-	return script->start_ended && start != NULL && !task_is_gone(start);
+	return script->start_progress == START_ENDED && start != NULL && !task_is_gone(start);
 }
 
 bool script_has_processes(const struct resource *resource)
@@ -100,7 +100,8 @@ static void enter_stop(struct script *script)
 	 * still shows it up, and the next `status` finds out. */
 	(void)script_task_record(script->resource, SCRIPT_ENDS, NULL);
 	script->phase = SCRIPT_STOPPING;
-	script->stop_failed = script->stop_was_killed = script->is_sparing = false;
+	script->stop_result = STOP_SUCCEEDED;
+	script->is_sparing = false;
 	script->attempts++;
 	script->kill_attempts = 0;
 	script->ends_in_time = script_task_has_processes(config);
@@ -250,7 +251,7 @@ static void finish_stray(struct script *script)
 {
 	struct resource *resource = script->resource;
 	(void)snprintf(resource->stray_problem, DETAIL_BYTES, "%s",
-	               script->stop_failed ? resource->detail : "");
+	               script->stop_result != STOP_SUCCEEDED ? resource->detail : "");
 	resource->detail[0] = '\0';
 	script->clearance = NOT_CLEARED;
 	finish(script);
@@ -263,7 +264,7 @@ static void leave_cleaning(struct script *script)
 		finish_stray(script);
 	else if (script->clearance == CLEAR_ASKED)
 		check_clearance(script);
-	else if (!script->stop_failed && !dialect->is_stop_confirmed)
+	else if (script->stop_result == STOP_SUCCEEDED && !dialect->is_stop_confirmed)
 		finish(script);
 	else if (script->resource->is_stop_final)
 		await_operator(script);
@@ -291,14 +292,14 @@ static void leave_verifying(struct script *script)
 		finish(script);
 		return;
 	}
-	if (!script->stop_failed && script->clearance == NOT_CLEARED) {
+	if (script->stop_result == STOP_SUCCEEDED && script->clearance == NOT_CLEARED) {
 		snprintf(resource->detail, sizeof resource->detail, "stop exited with status 0");
 		measure(script); /* the stop lasts until `status` has confirmed it */
 	}
 	script->not_up = is_not_up ? script->not_up + 1 : 0;
 	script->was_down = script->was_down && script->verdict != STATUS_RUNNING;
-	if (script->was_down ||
-	    (is_not_up && (!script->stop_was_killed || script->not_up >= NOT_UP_NEEDED_AFTER_KILL)))
+	if (script->was_down || (is_not_up && (script->stop_result != STOP_TIMED_OUT ||
+	                                       script->not_up >= NOT_UP_NEEDED_AFTER_KILL)))
 		finish(script);
 	else if (is_not_up)
 		enter_resting(script, "the status command reports that it is not running, but work "
@@ -312,8 +313,9 @@ static void leave_verifying(struct script *script)
 
 void script_stop_proceed(struct script *script)
 {
-	const bool needs_stop =
-	    !script->never_started && !script->resource->ops->dialect->ends_with_commands;
+	const bool needs_stop = script->start_effect != START_NEVER_RAN &&
+	                        script->start_effect != START_PUT_OFF &&
+	                        !script->resource->ops->dialect->ends_with_commands;
 	bool start_gone, status_gone, stop_gone;
 	switch (script->phase) {
 	case SCRIPT_STOPPED:
@@ -326,7 +328,7 @@ void script_stop_proceed(struct script *script)
 	case SCRIPT_ENDING:
 		/* The processes of a successful `start` are not killed yet: they may be exactly
 		 * what `stop` has to stop. */
-		start_gone = (script->start_ended && needs_stop) ||
+		start_gone = (script->start_progress == START_ENDED && needs_stop) ||
 		             script_task_kill(&script->commands[COMMAND_START]);
 		status_gone = script_task_kill(&script->commands[COMMAND_STATUS]);
 		if (!start_gone || !status_gone || script->commands[COMMAND_STOP].task != NULL)
@@ -379,7 +381,7 @@ void script_stop_ended(struct script *script, const char *problem)
 		script_task_kill(&script->commands[COMMAND_STOP]);
 		return;
 	}
-	script->stop_failed = problem != NULL;
+	script->stop_result = problem == NULL ? STOP_SUCCEEDED : STOP_FAILED;
 	script->grace_end = instant_plus(platform_now(), GRACE);
 	script->is_sparing = problem == NULL && script->resource->ops->dialect->is_stop_confirmed &&
 	                     may_spare(script);
@@ -404,7 +406,7 @@ void script_stop_timed_out(struct script *script)
 	}
 	snprintf(resource->detail, sizeof resource->detail, "stop took longer than %s",
 	         span_string_rounded(resource_times(resource).stop).text);
-	script->stop_failed = script->stop_was_killed = true;
+	script->stop_result = STOP_TIMED_OUT;
 	script->was_down = false;
 	measure(script);
 	enter_cleaning(script);
@@ -419,6 +421,7 @@ void script_stop_begin(struct script *script)
 	if (has_processes(script))
 		script->left_processes = true;
 	script->phase = SCRIPT_ENDING;
+	poller_discard(script->status, INSTANT_NEVER);
 	timer_stop(script->next);
 	timer_stop(script->limit);
 	/* Limit a `stop` command that is already running. It is killed at once in a forced release,
@@ -436,7 +439,7 @@ void script_describe_stop(const struct resource *resource, char *out, size_t siz
 	const struct script *script = resource->kind;
 	if (strncmp(resource->detail, prefix, strlen(prefix)) != 0)
 		(void)snprintf(out, size, "%s", resource->detail);
-	else if (script->stop_failed)
+	else if (script->stop_result != STOP_SUCCEEDED)
 		(void)snprintf(out, size, "its stop command %s", resource->detail + strlen(prefix));
 	else
 		(void)snprintf(out, size, "its stop command succeeded, but %s",

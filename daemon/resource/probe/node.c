@@ -10,14 +10,9 @@
 
 #include "config/probe.h"
 #include "config/text.h"
-#include "daemon/resource/orphan.h"
 #include "daemon/resource/probe/run.h"
 
 struct entry {
-	struct node_probes *all;
-	const struct config_probe *config;
-	struct probe_run *run; /* owned */
-	struct probe_count count;
 	bool has_result;
 	char why[DETAIL_BYTES]; /* the failure that took the probe down */
 };
@@ -33,19 +28,14 @@ enum presence {
 
 struct node_probes {
 	enum presence presence;
-	struct resource *resource;
-	struct resource_ops ops;         /* the kind's operations, some of them wrapped */
-	const struct resource_ops *kind; /* the kind's original operations */
-	struct account accounts[PROBE_KINDS];
-	bool is_adopted;  /* the resource was up under an earlier worker */
-	bool is_starting; /* the resource's start waits for the probes without a weight */
-	uint8_t count;
-	struct entry entries[CONFIG_RESOURCE_PROBES_MAX];
+	struct probe_set set;
+	bool is_adopted; /* the resource was up under an earlier worker */
+	struct entry entries[CONFIG_RESOURCE_PROBES_MAX]; /* indexed like set.runs */
 };
 
 static bool ranks(const struct node_probes *all)
 {
-	return all->resource->config->probe_weight > 0;
+	return all->set.resource->config->probe_weight > 0;
 }
 
 /* Sets the resource's fitness. `why` describes the probe that is down, or is "". The resource's
@@ -55,27 +45,27 @@ static void set_fitness(struct resource *resource, const char *why)
 	char named[DETAIL_BYTES] = "";
 	if (why[0] != '\0')
 		text_append(named, sizeof named, "%s: %s", resource->config->name, why);
-	resource_set_fit(resource, why[0] == '\0', named);
+	resource_object(resource, OBJECTOR_PROBES, why[0] == '\0' ? nullptr : named);
 }
 
 /* Derives the penalty and the fitness from the probes. One probe that is down decides, even while
  * others have no result. */
 static void conclude(struct node_probes *all)
 {
-	struct resource *resource = all->resource;
+	struct resource *resource = all->set.resource;
 	const char *why = "";
 	uint16_t penalty = 0;
-	for (uint8_t i = all->count; all->presence != PRESENCE_ABSENT && i-- > 0;) {
+	for (uint8_t i = all->set.count; all->presence != PRESENCE_ABSENT && i-- > 0;) {
 		if (!all->entries[i].has_result)
 			penalty = PENALTY_UNKNOWN;
-		else if (!all->entries[i].count.is_up)
+		else if (!all->set.runs[i].count.is_up)
 			why = all->entries[i].why;
 	}
 	if (why[0] != '\0')
 		penalty = resource->config->probe_weight;
 	else if (penalty == PENALTY_UNKNOWN && all->presence == PRESENCE_ARRIVED)
 		why = "the resource's probes have not succeeded on this node yet";
-	if (!ranks(all) && all->presence != PRESENCE_ABSENT)
+	if (!ranks(all))
 		set_fitness(resource, why);
 	if (penalty != resource->penalty ||
 	    (ranks(all) && strcmp(why, resource->penalty_why) != 0)) {
@@ -83,18 +73,7 @@ static void conclude(struct node_probes *all)
 		(void)snprintf(resource->penalty_why, DETAIL_BYTES, "%s", ranks(all) ? why : "");
 		resource->listener->penalty(resource);
 	}
-	if (all->is_starting && resource->is_fit && penalty == 0) {
-		all->is_starting = false;
-		all->kind->start(resource);
-	}
-}
-
-static void report_obstacle(const struct node_probes *all)
-{
-	const char *why = "";
-	for (uint8_t i = 0; i < all->count && why[0] == '\0'; i++)
-		why = probe_run_obstacle(all->entries[i].run);
-	resource_set_unmonitored(all->resource, MONITOR_PROBES, why);
+	resource->listener->proceed(resource);
 }
 
 /* Counts a probe's result. The first run decides, so that a node soon knows its fitness. But an
@@ -103,164 +82,90 @@ static void report_obstacle(const struct node_probes *all)
  * A probe that cannot run leaves the last result in force, and the role where it is. With neither a
  * result nor the role, the node has not shown that it can run the role, and the run counts as a
  * failure. */
-static void on_answered(void *context, enum probe_result result, const char *reason)
+static void on_answered(struct resource *resource, uint8_t index, enum polling_result result,
+                        const char *reason)
 {
-	struct entry *entry = context;
-	const bool has_succeeded = reason == NULL, was_up = entry->count.is_up;
-	report_obstacle(entry->all);
-	if (result == PROBE_CANNOT_RUN && (entry->has_result || entry->all->is_adopted)) {
+	struct node_probes *all = resource->node_probes;
+	struct entry *entry = &all->entries[index];
+	struct probe_run *run = &all->set.runs[index];
+	const bool has_succeeded = result == RUN_SUCCEEDED, was_up = run->count.is_up;
+	if (result == RUN_MISSED && (entry->has_result || all->is_adopted)) {
 		entry->has_result = true;
-		conclude(entry->all);
+		conclude(all);
 		return;
 	}
-	(void)probe_count_add(&entry->count, has_succeeded);
-	if (!entry->has_result && !entry->all->is_adopted)
-		entry->count =
-		    (struct probe_count){entry->count.rise, entry->count.fall, has_succeeded, 0};
-	entry->has_result |= has_succeeded || !entry->count.is_up;
-	if (was_up && !entry->count.is_up)
+	if (entry->has_result || all->is_adopted)
+		(void)polling_count_add(&run->count, has_succeeded);
+	else
+		polling_count_set(&run->count, has_succeeded);
+	entry->has_result |= has_succeeded || !run->count.is_up;
+	if (was_up && !run->count.is_up)
 		(void)snprintf(entry->why, sizeof entry->why, "probe %s failed: %s",
-		               probe_name(entry->config).text, reason);
-	conclude(entry->all);
-}
-
-/* Does nothing, because nothing waits for a node probe's processes to exit. */
-static void on_gone(void *context)
-{
-	(void)context;
+		               probe_name(run->config).text, reason);
+	conclude(all);
 }
 
 /* Restarts the probes as at the start of a resource, so that runs follow each other quickly at
  * first. */
-static void begin_anew(struct node_probes *all)
+static void note_arrival(struct node_probes *all)
 {
 	all->presence = PRESENCE_ARRIVED;
-	for (uint8_t i = 0; i < all->count; i++) {
-		struct entry *entry = &all->entries[i];
-		entry->has_result = false;
-		entry->count.is_up = true;
-		entry->count.in_row = 0;
-		probe_run_begin(entry->run, false);
+	for (uint8_t i = 0; i < all->set.count; i++) {
+		all->entries[i].has_result = false;
+		polling_count_set(&all->set.runs[i].count, true);
 	}
+	probe_set_begin(&all->set, false);
 }
 
+/* The probes object before the kind stops objecting, and the other way round, so that the node is
+ * never fit for a moment in between. */
 void node_probes_set_presence(struct resource *resource, bool is_here, const char *why)
 {
 	struct node_probes *all = resource->node_probes;
-	if (all == NULL || ranks(all)) {
+	if (all == nullptr || ranks(all)) {
 		resource_set_fit(resource, is_here, why);
 		return;
 	}
 	if (!is_here) {
 		all->presence = PRESENCE_ABSENT;
 		all->is_adopted = false;
-		for (uint8_t i = 0; i < all->count; i++)
-			(void)probe_run_end(all->entries[i].run);
-		report_obstacle(all);
+		probe_set_end(&all->set);
 		resource_set_fit(resource, false, why);
 	} else if (all->presence == PRESENCE_ABSENT) {
-		begin_anew(all);
+		note_arrival(all);
+		conclude(all);
+		resource_set_fit(resource, true, "");
 	}
 	conclude(all);
 }
 
-static enum code probed_adopt(struct resource *resource, enum found *found, struct error *error)
+void node_probes_note_adoption(struct node_probes *all)
 {
-	resource->node_probes->is_adopted = true;
-	return resource->node_probes->kind->adopt(resource, found, error);
+	all->is_adopted = true;
 }
 
-static void barred_start(struct resource *resource)
+bool node_probes_delay_start(const struct node_probes *all)
 {
-	resource->node_probes->is_starting = true;
-	conclude(resource->node_probes);
+	return !ranks(all) && (!all->set.resource->is_fit || all->set.resource->penalty != 0);
 }
 
-static void barred_stop(struct resource *resource)
+void node_probes_close(struct node_probes *all)
 {
-	resource->node_probes->is_starting = false;
-	resource->node_probes->kind->stop(resource);
-}
-
-static void barred_kill(struct resource *resource, struct span limit)
-{
-	resource->node_probes->is_starting = false;
-	resource->node_probes->kind->kill(resource, limit);
-}
-
-static void free_all(struct node_probes *all)
-{
-	for (uint8_t i = 0; i < all->count; i++)
-		probe_run_close(all->entries[i].run);
+	if (all != nullptr)
+		probe_set_close(&all->set);
 	free(all);
-}
-
-static void probed_close(struct resource *resource)
-{
-	struct node_probes *all = resource->node_probes;
-	all->kind->close(resource);
-	free_all(all);
-}
-
-static enum code open_entries(struct node_probes *all, struct error *error)
-{
-	struct resource *resource = all->resource;
-	const struct config *config = resource->context->config;
-	const uint8_t index = (uint8_t)(resource->config - config->resources);
-	const struct config_probe *probe = NULL;
-	while ((probe = probe_next(config, index, probe)) != NULL) {
-		struct entry *entry = &all->entries[all->count];
-		entry->all = all;
-		entry->config = probe;
-		entry->count = (struct probe_count){.rise = (uint8_t)resource->config->probe_rise,
-		                                    .fall = (uint8_t)resource->config->probe_fall,
-		                                    .is_up = true};
-		entry->run = probe_run_open(&(struct probe_run_options){
-		    .resource = resource,
-		    .probe = probe,
-		    .account = probe_account(&all->accounts[probe->kind], resource, probe->kind),
-		    .what = probe_parts[all->count].what,
-		    .answered = on_answered,
-		    .gone = on_gone,
-		    .context = entry});
-		if (entry->run == NULL)
-			return error_set(error, CODE_SYSTEM, "out of memory");
-		all->count++;
-	}
-	return CODE_OK;
-}
-
-static void begin(struct node_probes *all)
-{
-	struct resource *resource = all->resource;
-	all->kind = resource->ops;
-	all->ops = *resource->ops;
-	all->ops.adopt = probed_adopt;
-	all->ops.close = probed_close;
-	if (!ranks(all)) {
-		all->ops.start = barred_start;
-		all->ops.stop = barred_stop;
-		all->ops.kill = barred_kill;
-	}
-	resource->ops = &all->ops;
-	resource->node_probes = all;
-	resource->penalty = PENALTY_UNKNOWN;
-	for (uint8_t i = 0; i < all->count; i++)
-		probe_run_begin(all->entries[i].run, true);
 }
 
 enum code node_probes_open(struct resource *resource, struct error *error)
 {
-	struct node_probes *made = calloc(1, sizeof *made);
-	if (made == NULL)
+	struct node_probes *all = calloc(1, sizeof *all);
+	if (all == nullptr)
 		return error_set(error, CODE_SYSTEM, "out of memory");
-	made->resource = resource;
-	enum code code = open_entries(made, error);
-	if (code == CODE_OK)
-		code = resource->ops->open(resource, error);
-	if (code == CODE_OK)
-		begin(made);
-	else
-		free_all(made);
-	return code;
+	resource->node_probes = all;
+	resource->penalty = PENALTY_UNKNOWN;
+	all->set.resource = resource;
+	all->set.answered = on_answered;
+	TRY(probe_set_open(&all->set, error));
+	probe_set_begin(&all->set, true);
+	return CODE_OK;
 }

@@ -8,8 +8,12 @@
 
 #include "daemon/resource/resource.h"
 
-/* Opens the resource and its node probes. The probes are closed with the resource. */
+/* These serve the functions of probe.h, for a resource that has node probes. */
 enum code node_probes_open(struct resource *resource, struct error *error);
+void node_probes_close(struct node_probes *all); /* accepts nullptr */
+void node_probes_note_adoption(struct node_probes *all);
+bool node_probes_delay_start(const struct node_probes *all);
+
 /* A `follow` resource calls this in place of resource_set_fit. Its probes without a weight run only
  * while the followed system is here, and the node is fit once they have succeeded. */
 void node_probes_set_presence(struct resource *resource, bool is_here, const char *why);

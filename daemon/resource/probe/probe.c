@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Health checks. Probes are inserted between a resource and its listener: they wrap some operations
- * of its kind, and see its reports first.
+ * Health checks: turns the results of the probes of a resource into reports.
  */
 #include "daemon/resource/probe/probe.h"
 
@@ -11,129 +10,77 @@
 
 #include "config/probe.h"
 #include "config/text.h"
-#include "daemon/child/account.h"
-#include "daemon/resource/orphan.h"
 #include "daemon/resource/probe/node.h"
 #include "daemon/resource/tracking.h"
 
 enum { TIMES_BYTES = 32 };
 
+enum probing_state {
+	PROBING_OFF,
+	PROBING_STANDBY,   /* the resource is down, and the probes decide this node's fitness */
+	PROBING_AWAITED,   /* the resource has been started, and is up once all probes are */
+	PROBING_CONFIRMED, /* the listener has been told that the resource is up */
+	PROBING_OBSERVING, /* the resource has failed, and the results are only for the status */
+};
+
+/* What the kind has been asked and has reported, whatever the probes say. */
+enum kind_state { KIND_SETTLED, KIND_STARTING, KIND_START_FAILED, KIND_FAILED, KIND_STOPPING };
+
 struct entry {
 	struct probing *probing;
-	const struct config_probe *config;
-	struct probe_count count;
-	struct probe_run *run;    /* owned */
+	struct probe_run *run;
 	struct instant proven_at; /* when the probe last succeeded */
 	struct instant failed_at; /* when the first failed run since that success began */
 	uint8_t runs_missed;      /* consecutive runs during a start that could not be executed */
 	bool has_succeeded;       /* the probe has succeeded since probing began */
-	bool is_leaving;          /* the probe was stopped, but processes of its last run remain */
 };
 
 struct probing {
 	struct resource *resource;
-	struct resource_ops ops;                  /* the kind's operations, some of them wrapped */
-	const struct resource_ops *kind;          /* the kind's original operations */
-	const struct resource_listener *listener; /* the real listener */
-	struct resource_listener between; /* a copy of the listener that intercepts some calls */
-	struct account accounts[PROBE_KINDS];
-	bool is_on;
-	bool is_confirmed;  /* the listener has been told that the resource is up */
-	bool is_standby;    /* probing on a standby, where the resource is down */
-	bool is_unfit;      /* a standby probe has failed */
-	bool is_observing;  /* a probe has failed, and the resource has not been stopped yet */
-	bool kind_is_unfit; /* the resource's kind has reported this host unfit */
-	char kind_why[DETAIL_BYTES]; /* the kind's reason for `kind_is_unfit` */
-	bool kind_failed;            /* the kind itself has reported a failure, not just a probe */
-	bool kind_is_starting;       /* the kind has not reported the resource up since `start` */
-	bool delays_stop; /* the kind's `stop` is called once all probe processes are gone */
+	enum probing_state state;
+	enum kind_state kind;
 	char problem[DETAIL_BYTES + 2]; /* ": " followed by the last probe failure, or "" */
-	uint8_t count;
-	struct entry entries[CONFIG_RESOURCE_PROBES_MAX];
+	struct probe_set set;
+	struct entry entries[CONFIG_RESOURCE_PROBES_MAX]; /* indexed like set.runs */
 };
 
 /* --- all probes */
 
-static void begin_all(struct probing *probing, bool is_up)
+static void begin_all(struct probing *probing, enum probing_state state)
 {
-	probing->is_on = true;
-	probing->is_confirmed = is_up;
-	probing->is_standby = probing->is_observing = probing->delays_stop = false;
+	const bool is_up = state == PROBING_CONFIRMED || state == PROBING_STANDBY;
+	probing->state = state;
+	if (state != PROBING_STANDBY)
+		resource_object(probing->resource, OBJECTOR_PROBES, nullptr);
 	probing->problem[0] = '\0';
 	probing->resource->silent_for = probing->resource->unchecked_for = (struct span){0};
 	probing->resource->unready_at = platform_now();
-	for (uint8_t i = 0; i < probing->count; i++) {
+	for (uint8_t i = 0; i < probing->set.count; i++) {
 		struct entry *entry = &probing->entries[i];
-		entry->count.is_up = is_up;
-		entry->count.in_row = entry->runs_missed = 0;
-		entry->has_succeeded = entry->is_leaving = false;
-		probe_run_begin(entry->run, is_up);
+		polling_count_set(&entry->run->count, is_up);
+		entry->runs_missed = 0;
+		entry->has_succeeded = false;
 	}
+	probe_set_begin(&probing->set, is_up);
 }
 
 static void end_all(struct probing *probing)
 {
-	probing->is_on = probing->is_confirmed = probing->is_standby = false;
-	probing->is_observing = false;
-	for (uint8_t i = 0; i < probing->count; i++)
-		probing->entries[i].is_leaving = probe_run_end(probing->entries[i].run);
-	resource_set_unmonitored(probing->resource, MONITOR_PROBES, "");
-}
-
-static bool is_leaving(const struct probing *probing)
-{
-	for (uint8_t i = 0; i < probing->count; i++)
-		if (probing->entries[i].is_leaving)
-			return true;
-	return false;
+	probing->state = PROBING_OFF;
+	probe_set_end(&probing->set);
 }
 
 static bool all_are_up(const struct probing *probing)
 {
-	for (uint8_t i = 0; i < probing->count; i++)
-		if (!probing->entries[i].count.is_up)
+	for (uint8_t i = 0; i < probing->set.count; i++)
+		if (!probing->set.runs[i].count.is_up)
 			return false;
 	return true;
 }
 
-/* Passes on a report that the resource is no longer up. */
-static void report_end(struct probing *probing, enum kind_report report)
+static bool kind_has_failed(const struct probing *probing)
 {
-	end_all(probing);
-	probing->listener->report(probing->resource, report);
-}
-
-/* --- while the resource is down */
-
-static void report_fitness(struct probing *probing)
-{
-	struct resource *resource = probing->resource;
-	const char *why = probing->kind_is_unfit ? probing->kind_why
-	                  : probing->is_unfit    ? resource->detail
-	                                         : "";
-	resource->is_fit = !probing->kind_is_unfit && !probing->is_unfit;
-	(void)snprintf(resource->unfit_why, DETAIL_BYTES, "%s", why);
-	probing->listener->fitness(resource);
-}
-
-static void set_unfit(struct probing *probing, bool is_unfit)
-{
-	if (probing->is_unfit == is_unfit)
-		return;
-	probing->is_unfit = is_unfit;
-	report_fitness(probing);
-}
-
-/* Starts the standby probes, unless the role is here and the resource is only down for a
- * restart. */
-static void begin_standby(struct probing *probing)
-{
-	const struct resource *resource = probing->resource;
-	if (!resource->config->probe_standby || probing->listener->may_act(resource))
-		return;
-	begin_all(probing, true);
-	probing->is_confirmed = false;
-	probing->is_standby = true;
+	return probing->kind == KIND_FAILED || probing->kind == KIND_START_FAILED;
 }
 
 /* --- one probe */
@@ -149,7 +96,7 @@ static void note_problem(const struct entry *entry, unsigned failures, const cha
 	if (failures > 1)
 		(void)snprintf(times, sizeof times, " %u times in a row", failures);
 	(void)snprintf(detail, DETAIL_BYTES, "probe %s failed%s: %s",
-	               probe_name(entry->config).text, times, reason);
+	               probe_name(entry->run->config).text, times, reason);
 	(void)snprintf(probing->problem, sizeof probing->problem, ": %s", detail);
 }
 
@@ -164,7 +111,7 @@ static void set_unproven(const struct probing *probing, bool is_unproven)
 	if ((probing->resource->unproven_at.ns != 0) == is_unproven)
 		return;
 	probing->resource->unproven_at = is_unproven ? platform_now() : (struct instant){0};
-	probing->listener->observed(probing->resource);
+	probing->resource->listener->observed(probing->resource);
 	tracking_update(probing->resource, MARK_UNCHANGED);
 }
 
@@ -177,38 +124,40 @@ static void report_fall(const struct entry *entry)
 	resource->silent_for = instant_since(platform_now(), entry->proven_at);
 	resource->unchecked_for = instant_since(entry->failed_at, entry->proven_at);
 	end_all(probing);
-	probing->is_observing = true;
+	probing->state = PROBING_OBSERVING;
 	doubt(resource);
-	probing->listener->report(resource, REPORT_FAILED);
-	for (uint8_t i = 0; probing->is_observing && i < probing->count; i++) {
-		probing->entries[i].is_leaving = false;
-		probe_run_begin(probing->entries[i].run, true);
-	}
+	resource->listener->probed(resource, REPORT_FAILED);
+	if (probing->state == PROBING_OBSERVING)
+		probe_set_begin(&probing->set, true);
 }
 
 static void take_failure(struct entry *entry, const char *reason)
 {
 	struct probing *probing = entry->probing;
-	const bool matters = (probing->is_confirmed || probing->is_standby) && entry->count.is_up;
-	note_problem(entry, matters ? entry->count.in_row + 1U : 0, reason);
-	if (entry->count.in_row == 0)
+	struct resource *resource = probing->resource;
+	struct polling_count *count = &entry->run->count;
+	const bool matters = probing->state != PROBING_AWAITED && count->is_up;
+	note_problem(entry, matters ? count->in_row + 1U : 0, reason);
+	if (count->in_row == 0)
 		entry->failed_at = probe_run_began(entry->run);
-	if (!probing->is_confirmed)
-		probing->resource->unready_at = probe_run_began(entry->run);
-	const enum probe_change change = probe_count_add(&entry->count, false);
-	if (matters && probing->is_standby)
-		set_unfit(probing, probing->is_unfit || change == PROBE_FELL);
-	else if (matters && change == PROBE_FELL)
+	if (probing->state != PROBING_CONFIRMED)
+		resource->unready_at = probe_run_began(entry->run);
+	const bool fell = polling_count_add(count, false) == COUNT_FELL;
+	if (!matters)
+		return;
+	if (probing->state == PROBING_CONFIRMED && fell)
 		report_fall(entry);
-	else if (matters)
-		probing->listener->probe_failed(probing->resource, entry->count.fall);
+	else if (probing->state == PROBING_CONFIRMED)
+		resource->listener->probe_failed(resource, count->fall);
+	else if (fell && !resource->objections[OBJECTOR_PROBES].holds)
+		resource_object(resource, OBJECTOR_PROBES, resource->detail);
 }
 
 static void note_recovery(const struct entry *entry, unsigned failures)
 {
 	struct resource *resource = entry->probing->resource;
 	(void)snprintf(resource->detail, DETAIL_BYTES, "probe %s succeeds again after %u failure%s",
-	               probe_name(entry->config).text, failures, failures == 1 ? "" : "s");
+	               probe_name(entry->run->config).text, failures, failures == 1 ? "" : "s");
 	log_write(resource->context->log, LEVEL_INFO, "resource %s: %s", resource->config->name,
 	          resource->detail);
 }
@@ -219,24 +168,24 @@ static void prove(const struct probing *probing)
 {
 	struct resource *resource = probing->resource;
 	struct instant at = INSTANT_NEVER;
-	if (!resource->config->probe_lease || !probing->is_confirmed)
+	if (!resource->config->probe_lease || probing->state != PROBING_CONFIRMED)
 		return;
-	for (uint8_t i = 0; i < probing->count; i++)
+	for (uint8_t i = 0; i < probing->set.count; i++)
 		at = instant_earlier(at, probing->entries[i].proven_at);
 	resource->proven_at = at;
-	probing->listener->observed(resource);
+	resource->listener->observed(resource);
 }
 
 /* Tells the listener that the resource is up, once all probes agree. */
 static void confirm(struct probing *probing)
 {
-	if (probing->is_confirmed || !all_are_up(probing))
+	if (probing->state != PROBING_AWAITED || !all_are_up(probing))
 		return;
-	probing->is_confirmed = true;
+	probing->state = PROBING_CONFIRMED;
 	prove(probing);
 	probing->resource->detail[0] = '\0';
 	probing->resource->awaits_probe = false;
-	probing->listener->report(probing->resource, REPORT_UP);
+	probing->resource->listener->probed(probing->resource, REPORT_UP);
 	tracking_update(probing->resource, MARK_UNCHANGED);
 }
 
@@ -245,10 +194,11 @@ static void take_success(struct entry *entry)
 	struct probing *probing = entry->probing;
 	entry->proven_at = platform_now();
 	entry->has_succeeded = true;
-	const unsigned failures = entry->count.is_up ? entry->count.in_row : 0;
-	(void)probe_count_add(&entry->count, true);
-	if (probing->is_standby) {
-		set_unfit(probing, !all_are_up(probing));
+	const unsigned failures = entry->run->count.is_up ? entry->run->count.in_row : 0;
+	(void)polling_count_add(&entry->run->count, true);
+	if (probing->state == PROBING_STANDBY) {
+		if (all_are_up(probing))
+			resource_object(probing->resource, OBJECTOR_PROBES, nullptr);
 		return;
 	}
 	if (failures > 0 && probing->resource->failed_at.ns == 0)
@@ -265,59 +215,39 @@ static void take_success(struct entry *entry)
 static void take_missed_run(struct entry *entry)
 {
 	struct probing *probing = entry->probing;
-	if (probing->is_standby || probing->is_observing)
+	if (probing->state == PROBING_STANDBY || probing->state == PROBING_OBSERVING)
 		return;
 	entry->proven_at = platform_now();
-	if (!probing->is_confirmed && !entry->count.is_up &&
-	    ++entry->runs_missed >= entry->count.fall) {
-		entry->count.is_up = true;
-		entry->count.in_row = 0;
-	}
+	if (probing->state == PROBING_AWAITED && !entry->run->count.is_up &&
+	    ++entry->runs_missed >= entry->run->count.fall)
+		polling_count_set(&entry->run->count, true);
 	prove(probing);
 	confirm(probing);
 }
 
-static void report_obstacle(const struct probing *probing)
+static void on_answered(struct resource *resource, uint8_t index, enum polling_result result,
+                        const char *reason)
 {
-	const char *why = "";
-	for (uint8_t i = 0; i < probing->count && why[0] == '\0'; i++)
-		why = probe_run_obstacle(probing->entries[i].run);
-	resource_set_unmonitored(probing->resource, MONITOR_PROBES, why);
-}
-
-static void on_answered(void *context, enum probe_result result, const char *reason)
-{
-	struct entry *entry = context;
-	report_obstacle(entry->probing);
-	if (result == PROBE_CANNOT_RUN) {
+	struct probing *probing = resource->probing;
+	struct entry *entry = &probing->entries[index];
+	if (result == RUN_MISSED) {
 		take_missed_run(entry);
 		return;
 	}
 	entry->runs_missed = 0;
-	if (entry->probing->is_observing) {
-		(void)probe_count_add(&entry->count, reason == NULL);
-		if (reason != NULL && !entry->count.is_up && entry->probing->kind_failed)
+	if (probing->state == PROBING_OBSERVING) {
+		(void)polling_count_add(&entry->run->count, result == RUN_SUCCEEDED);
+		if (result == RUN_FAILED && !entry->run->count.is_up && kind_has_failed(probing))
 			note_problem(entry, 0, reason);
-		set_unproven(entry->probing, !all_are_up(entry->probing));
-	} else if (reason == NULL) {
-		take_success(context);
+		set_unproven(probing, !all_are_up(probing));
+	} else if (result == RUN_SUCCEEDED) {
+		take_success(entry);
 	} else {
-		take_failure(context, reason);
+		take_failure(entry, reason);
 	}
 }
 
-static void on_gone(void *context)
-{
-	struct entry *entry = context;
-	struct probing *probing = entry->probing;
-	entry->is_leaving = false;
-	if (!probing->delays_stop || is_leaving(probing))
-		return;
-	probing->delays_stop = false;
-	probing->kind->stop(probing->resource);
-}
-
-/* --- between the resource and its listener */
+/* --- what the kind reports */
 
 /* Stops tying the lease to the probes: the kind has noticed the failure, so missing probe results
  * do not indicate a hang. */
@@ -327,209 +257,160 @@ static void withdraw_proof(const struct probing *probing)
 	if (!resource->config->probe_lease)
 		return;
 	resource->proven_at = INSTANT_NEVER;
-	probing->listener->observed(resource);
+	resource->listener->observed(resource);
 }
 
-static void on_report(struct resource *resource, enum kind_report report)
+static void note_kind_failure(struct probing *probing)
 {
-	if (report == REPORT_FAILED && resource->probing->is_confirmed)
-		withdraw_proof(resource->probing);
-	if (report == REPORT_FAILED &&
-	    (resource->probing->is_confirmed || resource->probing->is_observing))
-		doubt(resource);
-	resource->probing->kind_failed = report == REPORT_FAILED;
-	resource->probing->kind_is_starting &= report != REPORT_UP;
+	if (probing->state == PROBING_CONFIRMED)
+		withdraw_proof(probing);
+	if (probing->state == PROBING_CONFIRMED || probing->state == PROBING_OBSERVING)
+		doubt(probing->resource);
+	if (probing->kind == KIND_STARTING)
+		probing->kind = KIND_START_FAILED;
+	else if (probing->kind == KIND_SETTLED)
+		probing->kind = KIND_FAILED;
+}
+
+bool probing_take_report(struct resource *resource, enum kind_report report)
+{
+	struct probing *probing = resource->probing;
+	if (probing == nullptr)
+		return true;
+	if (report == REPORT_UP && probing->kind == KIND_STOPPING)
+		return false; /* The start has ended while the stop waits for a probe. */
+	if (report == REPORT_FAILED)
+		note_kind_failure(probing);
+	else
+		probing->kind = KIND_SETTLED;
 	if (report != REPORT_UP)
-		report_end(resource->probing, report);
-	if (report == REPORT_DOWN)
-		begin_standby(resource->probing);
-	else if (report == REPORT_UP && !resource->probing->is_on)
-		begin_all(resource->probing, false);
+		end_all(probing);
+	else if (probing->state != PROBING_AWAITED && probing->state != PROBING_CONFIRMED)
+		begin_all(probing, PROBING_AWAITED);
+	return report != REPORT_UP;
 }
 
-/* Passes an observation on to the listener. If the resource runs again after an ignored failure,
- * first restarts its probes, which it must pass too. */
-static void on_observation(struct resource *resource)
+void probing_note_down(struct resource *resource)
 {
-	struct probing *probing = resource->probing;
-	if (probing->kind_failed && resource->failed_at.ns == 0 && resource->unproven_at.ns != 0 &&
-	    !probing->is_on && !probing->is_observing) {
-		begin_all(probing, false);
-		probing->is_on = false;
-		probing->is_observing = true;
-	}
-	probing->listener->observed(resource);
+	if (resource->probing != nullptr && resource->config->probe_standby &&
+	    !resource_may_act(resource))
+		begin_all(resource->probing, PROBING_STANDBY);
 }
 
-static void on_fitness(struct resource *resource)
+void probing_note_observation(struct resource *resource)
 {
 	struct probing *probing = resource->probing;
-	probing->kind_is_unfit = !resource->is_fit;
-	memcpy(probing->kind_why, resource->unfit_why, sizeof probing->kind_why);
-	report_fitness(probing);
+	if (probing != nullptr && probing->state == PROBING_OFF && kind_has_failed(probing) &&
+	    resource->failed_at.ns == 0 && resource->unproven_at.ns != 0)
+		begin_all(probing, PROBING_OBSERVING);
 }
 
-static enum code probed_adopt(struct resource *resource, enum found *found, struct error *error)
+/* --- what the runner asks of the kind */
+
+void probing_restore(struct resource *resource)
 {
-	struct probing *probing = resource->probing;
 	struct run_record record;
-	const bool is_recorded = tracking_find_any(resource, &record);
-	resource->awaits_probe = is_recorded && record.awaits_probe;
-	resource->unproven_at = is_recorded ? record.unproven_at : (struct instant){0};
-	enum code code = probing->kind->adopt(resource, found, error);
-	if (code != CODE_OK || *found != FOUND_UP)
-		return code;
+	if (resource->node_probes != nullptr)
+		node_probes_note_adoption(resource->node_probes);
+	if (resource->probing == nullptr || !tracking_find_any(resource, &record))
+		return;
+	resource->awaits_probe = record.awaits_probe;
+	resource->unproven_at = record.unproven_at;
+}
+
+enum found probing_adopt(struct resource *resource, enum found found)
+{
+	struct probing *probing = resource->probing;
+	if (probing == nullptr || found != FOUND_UP)
+		return found;
 	if (resource->awaits_probe) {
-		*found = FOUND_STARTING;
-		begin_all(probing, false);
-		return CODE_OK;
+		begin_all(probing, PROBING_AWAITED);
+		return FOUND_STARTING;
 	}
-	begin_all(probing, true);
-	for (uint8_t i = 0; i < probing->count; i++)
+	begin_all(probing, PROBING_CONFIRMED);
+	for (uint8_t i = 0; i < probing->set.count; i++)
 		probing->entries[i].proven_at = platform_now();
 	prove(probing);
-	return CODE_OK;
+	return FOUND_UP;
 }
 
-static void probed_start(struct resource *resource)
+void probing_note_start(struct resource *resource)
 {
+	if (resource->probing == nullptr)
+		return;
 	end_all(resource->probing);
-	set_unfit(resource->probing, false);
+	resource_object(resource, OBJECTOR_PROBES, nullptr);
 	resource->silent_for = resource->unchecked_for = (struct span){0};
 	resource->unproven_at = (struct instant){0};
-	resource->awaits_probe = resource->probing->kind_is_starting = true;
-	resource->probing->kind->start(resource);
+	resource->awaits_probe = true;
+	resource->probing->kind = KIND_STARTING;
 }
 
-/* Stops the probes before the resource, because a probe may use what is being stopped. */
-static void probed_stop(struct resource *resource)
+void probing_note_stop(struct resource *resource)
 {
-	struct probing *probing = resource->probing;
-	end_all(probing);
-	probing->kind_failed = false;
-	probing->delays_stop = is_leaving(probing);
-	if (!probing->delays_stop)
-		probing->kind->stop(resource);
-}
-
-static void probed_kill(struct resource *resource, struct span limit)
-{
-	end_all(resource->probing);
-	resource->probing->delays_stop = resource->probing->kind_failed = false;
-	resource->probing->kind->kill(resource, limit);
-}
-
-/* Rechecks a failed resource. Its probes have not counted since the failure, and count again now,
- * unless the resource cannot recover. */
-static void probed_recheck(struct resource *resource)
-{
-	struct probing *probing = resource->probing;
-	const bool asks_kind = probing->kind_failed || probing->kind_is_starting;
-	if (asks_kind && probing->kind->recheck == NULL) {
-		probing->listener->report(resource, REPORT_FAILED);
+	if (resource->probing == nullptr)
 		return;
-	}
-	if (!probing->kind_is_starting)
-		begin_all(probing, !resource->awaits_probe);
-	if (asks_kind)
-		probing->kind->recheck(resource);
+	end_all(resource->probing);
+	resource->probing->kind = KIND_STOPPING;
 }
 
-static void free_probing(struct probing *probing)
+bool probing_delays_start(const struct resource *resource)
 {
-	for (uint8_t i = 0; i < probing->count; i++)
-		probe_run_close(probing->entries[i].run);
-	free(probing);
+	return resource->node_probes != nullptr && node_probes_delay_start(resource->node_probes);
 }
 
-static void probed_close(struct resource *resource)
+bool probing_delays_stop(const struct resource *resource)
+{
+	return resource->probing != nullptr && probe_set_is_busy(&resource->probing->set);
+}
+
+bool probing_needs_kind(const struct resource *resource)
+{
+	return resource->probing == nullptr || resource->probing->kind != KIND_SETTLED;
+}
+
+void probing_recheck(struct resource *resource)
 {
 	struct probing *probing = resource->probing;
-	probing->kind->close(resource);
-	free_probing(probing);
+	if (probing != nullptr && (probing->kind == KIND_SETTLED || probing->kind == KIND_FAILED))
+		begin_all(probing, resource->awaits_probe ? PROBING_AWAITED : PROBING_CONFIRMED);
 }
 
 /* --- opening */
 
-static enum code open_entries(struct probing *probing, uint8_t index, struct error *error)
-{
-	const struct resource *resource = probing->resource;
-	const struct config_probe *probe = NULL;
-	while ((probe = probe_next(resource->context->config, index, probe)) != NULL) {
-		struct entry *entry = &probing->entries[probing->count];
-		entry->probing = probing;
-		entry->config = probe;
-		entry->count.rise = (uint8_t)resource->config->probe_rise;
-		entry->count.fall = (uint8_t)resource->config->probe_fall;
-		entry->run = probe_run_open(&(struct probe_run_options){
-		    .resource = probing->resource,
-		    .probe = probe,
-		    .account =
-			probe_account(&probing->accounts[probe->kind], resource, probe->kind),
-		    .what = probe_parts[probing->count].what,
-		    .answered = on_answered,
-		    .gone = on_gone,
-		    .context = entry});
-		if (entry->run == NULL)
-			return error_set(error, CODE_SYSTEM, "out of memory");
-		probing->count++;
-	}
-	return CODE_OK;
-}
-
-static void step_between(struct probing *probing)
-{
-	struct resource *resource = probing->resource;
-	probing->kind = resource->ops;
-	probing->listener = resource->listener;
-	probing->ops = *resource->ops;
-	probing->ops.adopt = probed_adopt;
-	probing->ops.start = probed_start;
-	probing->ops.stop = probed_stop;
-	probing->ops.kill = probed_kill;
-	probing->ops.recheck = probed_recheck;
-	probing->ops.close = probed_close;
-	resource->ops = &probing->ops;
-	probing->between = *resource->listener;
-	probing->between.report = on_report;
-	probing->between.observed = on_observation;
-	probing->between.fitness = on_fitness;
-	resource->listener = &probing->between;
-	resource->probing = probing;
-}
-
 enum code probing_open(struct resource *resource, struct error *error)
 {
 	const struct config *config = resource->context->config;
-	const struct resource_ops *kind = resource->ops;
-	const uint8_t index = (uint8_t)(resource->config - config->resources);
-	if (probe_next(config, index, NULL) == NULL)
-		return kind->open(resource, error);
+	if (probe_next(config, (uint8_t)(resource->config - config->resources), nullptr) == nullptr)
+		return CODE_OK;
 	if (probe_is_of_node(resource->config))
 		return node_probes_open(resource, error);
-	struct probing *made = calloc(1, sizeof *made);
-	if (made == NULL)
+	struct probing *probing = calloc(1, sizeof *probing);
+	if (probing == nullptr)
 		return error_set(error, CODE_SYSTEM, "out of memory");
-	made->resource = resource;
-	enum code code = open_entries(made, index, error);
-	if (code == CODE_OK) {
-		step_between(made);
-		code = kind->open(resource, error);
-	}
-	if (code == CODE_OK)
-		begin_standby(made);
-	if (code != CODE_OK) {
-		resource->ops = kind;
-		resource->probing = NULL;
-		free_probing(made);
-	}
-	return code;
+	resource->probing = probing;
+	probing->resource = probing->set.resource = resource;
+	probing->set.answered = on_answered;
+	TRY(probe_set_open(&probing->set, error));
+	for (uint8_t i = 0; i < probing->set.count; i++)
+		probing->entries[i] =
+		    (struct entry){.probing = probing, .run = &probing->set.runs[i]};
+	probing_note_down(resource);
+	return CODE_OK;
+}
+
+void probing_close(struct resource *resource)
+{
+	node_probes_close(resource->node_probes);
+	if (resource->probing != nullptr)
+		probe_set_close(&resource->probing->set);
+	free(resource->probing);
 }
 
 bool probing_is_pending(const struct resource *resource)
 {
 	const struct probing *probing = resource->probing;
-	for (uint8_t i = 0; probing != NULL && i < probing->count; i++)
+	for (uint8_t i = 0; probing != NULL && i < probing->set.count; i++)
 		if (!probing->entries[i].has_succeeded)
 			return true;
 	return false;

@@ -1,85 +1,56 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Runs one probe in a process of its own, one run at a time.
+ * Runs each probe in a process of its own, one run at a time.
  */
 #include "daemon/resource/probe/run.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "config/print.h"
 #include "config/probe.h"
 #include "config/redact.h"
 #include "config/text.h"
-#include "daemon/base/timer.h"
+#include "daemon/child/poller.h"
+#include "daemon/resource/orphan.h"
 #include "daemon/resource/probe/builtin.h"
 #include "daemon/resource/task.h"
-#include "proto/base/backoff.h"
 
-/* --- rise and fall */
-
-enum probe_change probe_count_add(struct probe_count *count, bool has_succeeded)
-{
-	if (has_succeeded == count->is_up) {
-		count->in_row = 0;
-		return PROBE_SAME;
-	}
-	count->in_row++;
-	if (count->in_row < (count->is_up ? count->fall : count->rise))
-		return PROBE_SAME;
-	count->is_up = has_succeeded;
-	count->in_row = 0;
-	return has_succeeded ? PROBE_ROSE : PROBE_FELL;
-}
-
-/* The state of one probe. The timer's meaning depends on that state. With no run, the next run is
- * due. Before a run has answered, the run has timed out. After a killed run has failed to die, as
- * on a hung disk, one more failure is counted. */
-
-static const struct span FIRST_PAUSE = {100 * 1000000LL};
+static constexpr struct span FIRST_PAUSE = {100 * 1000000LL};
 
 enum { REASON_BYTES = 192 };
 
-struct probe_run {
-	struct probe_run_options options;
-	struct task *task;   /* owned; NULL if no process of the last run is left */
-	struct timer *timer; /* owned */
-	struct instant began;
-	struct span pause; /* the time from the start of one run to the start of the next */
-	char obstacle[DETAIL_BYTES]; /* why the last run could not be executed, or "" */
-	bool is_on;
-	bool has_answered; /* the run has a result, and its remaining processes are being killed */
-	bool is_due;       /* the next run starts as soon as the last run's processes are gone */
-};
-
-static struct span interval_of(const struct probe_run *run)
+static struct polling_rules rules_of(const void *context)
 {
-	return run->options.resource->config->probe_interval;
+	const struct probe_run *run = context;
+	const struct config_resource *config = run->set->resource->config;
+	return (struct polling_rules){.pace = PACE_BOUNDED,
+	                              .interval = config->probe_interval,
+	                              .timeout = probe_time_limit(config)};
 }
 
-static struct span limit_of(const struct probe_run *run)
+static void report_obstacle(const struct probe_set *set)
 {
-	return probe_time_limit(run->options.resource->config);
+	const char *why = "";
+	for (uint8_t i = 0; i < set->count && why[0] == '\0'; i++)
+		why = set->runs[i].obstacle;
+	resource_set_unmonitored(set->resource, MONITOR_PROBES, why);
 }
 
 /* Reports the result of a run to the owner. Call this last: the callback may stop or start all
- * probes. */
-static void answer(struct probe_run *run, enum probe_result result, const char *reason)
+ * probes. `excuse` says why a success proves less than it should, or is "". */
+static void answer(struct probe_run *run, enum polling_result result, const char *reason,
+                   const char *excuse)
 {
+	const struct probe_set *set = run->set;
 	run->obstacle[0] = '\0';
-	if (result == PROBE_CANNOT_RUN)
+	if (result == RUN_MISSED)
 		text_append(run->obstacle, sizeof run->obstacle, "a probe cannot run: %s", reason);
-	run->options.answered(run->options.context, result, reason);
-}
-
-static void set_next(struct probe_run *run, bool has_succeeded)
-{
-	const struct span interval = interval_of(run);
-	if (has_succeeded || run->pause.ns > interval.ns)
-		run->pause = interval;
-	timer_set(run->timer, instant_since(instant_plus(run->began, run->pause), platform_now()));
-	run->pause = backoff(run->pause, interval, 1);
+	else
+		text_append(run->obstacle, sizeof run->obstacle, "%s", excuse);
+	report_obstacle(set);
+	set->answered(set->resource, (uint8_t)(run - set->runs), result,
+	              result == RUN_SUCCEEDED ? nullptr : reason);
 }
 
 /* Returns whether the probe could not be carried out. A built-in probe has a verdict only if it
@@ -88,170 +59,156 @@ static void set_next(struct probe_run *run, bool has_succeeded)
 static bool could_not_ask(const struct probe_run *run, struct task_end end)
 {
 	return end.could_not_run ||
-	       (run->options.probe->kind != PROBE_EXEC && end.exited && end.number != 0 &&
+	       (run->config->kind != PROBE_EXEC && end.exited && end.number != 0 &&
 	        end.number != 1 && end.number != PROBE_EXIT_UNTRUSTED);
 }
 
 /* An inherited probe used to accept any certificate, and the file cannot get a key for it until all
  * members are upgraded. Its server has answered the handshake, so the role may stay and move. But
  * no request was sent, so the resource is reported as not monitored. */
-static bool excuse_if_inherited(struct probe_run *run, struct task_end end)
+static bool is_excused(const struct probe_run *run, struct task_end end)
 {
-	if (!run->options.probe->is_inherited || !probe_takes_input(run->options.probe) ||
-	    !end.exited || end.number != PROBE_EXIT_UNTRUSTED)
-		return false;
-	run->obstacle[0] = '\0';
-	text_append(run->obstacle, sizeof run->obstacle, "%s", end.last_line);
-	task_kill(run->task);
-	set_next(run, true);
-	run->options.answered(run->options.context, PROBE_SUCCEEDED, NULL);
-	return true;
+	return run->config->is_inherited && probe_takes_input(run->config) && end.exited &&
+	       end.number == PROBE_EXIT_UNTRUSTED;
 }
 
 static void on_ended(void *context, const char *problem)
 {
 	struct probe_run *run = context;
 	const struct task_end end = task_end(run->task);
-	char reason[REASON_BYTES];
-	if (run->has_answered)
-		return; /* the run has already timed out */
-	run->has_answered = true;
-	if (excuse_if_inherited(run, end))
-		return;
+	const enum polling_result result = problem == nullptr || is_excused(run, end)
+	                                       ? RUN_SUCCEEDED
+	                                   : could_not_ask(run, end) ? RUN_MISSED
+	                                                             : RUN_FAILED;
 	/* The output of a built-in probe is the complete reason. */
 	const bool is_plain =
-	    run->options.probe->kind != PROBE_EXEC && end.exited && end.last_line[0] != '\0';
-	(void)snprintf(reason, sizeof reason, "%s", is_plain ? end.last_line : problem);
+	    run->config->kind != PROBE_EXEC && end.exited && end.last_line[0] != '\0';
+	char reason[REASON_BYTES];
+	if (!poller_answer(run->poller, result))
+		return;
+	(void)snprintf(reason, sizeof reason, "%s",
+	               is_plain || problem == nullptr ? end.last_line : problem);
 	task_kill(run->task); /* kills any processes that the probe left behind */
-	set_next(run, problem == NULL);
-	if (problem == NULL)
-		answer(run, PROBE_SUCCEEDED, NULL);
-	else
-		answer(run, could_not_ask(run, end) ? PROBE_CANNOT_RUN : PROBE_FAILED, reason);
+	answer(run, result, reason, is_excused(run, end) ? end.last_line : "");
 }
 
-static void begin(struct probe_run *run);
-
-static void on_task_gone(void *context)
+static void on_gone(void *context)
 {
 	struct probe_run *run = context;
+	struct resource *resource = run->set->resource;
 	task_close(run->task);
-	run->task = NULL;
-	if (!run->is_on)
-		run->options.gone(run->options.context);
-	else if (run->is_due)
-		begin(run);
+	run->task = nullptr;
+	poller_gone(run->poller);
+	resource->listener->proceed(resource);
 }
 
-static enum code start(struct probe_run *run, struct error *error)
+static void start(void *context)
 {
+	struct probe_run *run = context;
+	const struct resource *resource = run->set->resource;
+	const struct account *account = &run->set->accounts[run->config->kind];
+	struct error error = account->error;
 	struct command command;
-	const struct config_probe *probe = run->options.probe;
-	probe_command_for(run->options.resource->context->config, probe, &command);
+	const struct config_probe *probe = run->config;
+	probe_command_for(resource->context->config, probe, &command);
 	const struct task_options options = {
-	    .resource = run->options.resource,
-	    .what = run->options.what,
+	    .resource = resource,
+	    .what = probe_parts[run - run->set->runs].what,
 	    .event = "probe",
 	    .command = &command,
 	    .input = probe_takes_input(probe) ? &probe->words : NULL,
-	    .user = account_user(run->options.account),
+	    .user = account_user(account),
 	    .is_quiet = true,
 	    /* Built-in probes take absolute paths, and their account may have no access to the
 	     * resource's directory. */
 	    .ignores_directory = probe->kind != PROBE_EXEC,
 	};
-	const struct task_events events = {.context = run, .ended = on_ended, .gone = on_task_gone};
-	*error = run->options.account->error;
-	return error->code == CODE_OK ? task_start(&run->task, &options, &events, error)
-	                              : error->code;
-}
-
-static void begin(struct probe_run *run)
-{
-	struct error error;
-	run->has_answered = run->is_due = false;
-	run->began = platform_now();
-	timer_set(run->timer, limit_of(run));
-	if (start(run, &error) == CODE_OK)
+	const struct task_events events = {.context = run, .ended = on_ended, .gone = on_gone};
+	if (error.code == CODE_OK && task_start(&run->task, &options, &events, &error) == CODE_OK)
 		return;
-	set_next(run, false);
-	answer(run, PROBE_CANNOT_RUN, error.text);
+	poller_finish(run->poller, RUN_MISSED);
+	answer(run, RUN_MISSED, error.text, "");
 }
 
-static void on_timer(void *context)
+static void kill_run(void *context)
 {
-	struct probe_run *run = context;
+	const struct probe_run *run = context;
+	task_kill(run->task);
+}
+
+static void on_timed_out(void *context, bool is_stuck)
+{
 	char reason[REASON_BYTES];
-	if (run->task == NULL) {
-		begin(run);
-		return;
-	}
-	const bool is_late = !run->has_answered, was_due = run->is_due;
-	run->has_answered = run->is_due = true;
-	timer_set(run->timer, limit_of(run));
-	if (is_late)
-		task_kill(run->task);
-	if (!is_late && !was_due)
-		return;
 	(void)snprintf(reason, sizeof reason,
-	               is_late ? "no answer within %s" : "killed, but still running after %s",
-	               span_string(limit_of(run)).text);
-	answer(run, PROBE_FAILED, reason);
+	               is_stuck ? "killed, but still running after %s" : "no answer within %s",
+	               span_string(rules_of(context).timeout).text);
+	answer(context, RUN_FAILED, reason, "");
 }
 
-void probe_run_begin(struct probe_run *run, bool is_up)
+void probe_set_begin(struct probe_set *set, bool is_up)
 {
-	const struct span delay =
-	    is_up ? (struct span){0} : run->options.resource->config->probe_delay;
-	if (run->task != NULL && !run->has_answered)
-		task_kill(run->task); /* the old run's result would be out of date */
-	run->is_on = run->has_answered = true;
-	run->is_due = delay.ns == 0;
-	run->pause = is_up ? interval_of(run) : FIRST_PAUSE;
-	timer_set(run->timer, run->task != NULL && run->is_due ? interval_of(run) : delay);
+	const struct span none = {0};
+	const struct instant first =
+	    instant_plus(platform_now(), is_up ? none : set->resource->config->probe_delay);
+	for (uint8_t i = 0; i < set->count; i++)
+		poller_begin(set->runs[i].poller, first, is_up ? none : FIRST_PAUSE);
 }
 
-const char *probe_run_obstacle(const struct probe_run *run)
+void probe_set_end(struct probe_set *set)
 {
-	return run->obstacle;
+	for (uint8_t i = 0; i < set->count; i++) {
+		set->runs[i].obstacle[0] = '\0';
+		poller_discard(set->runs[i].poller, INSTANT_NEVER);
+	}
+	report_obstacle(set);
+}
+
+bool probe_set_is_busy(const struct probe_set *set)
+{
+	for (uint8_t i = 0; i < set->count; i++)
+		if (poller_is_busy(set->runs[i].poller))
+			return true;
+	return false;
 }
 
 struct instant probe_run_began(const struct probe_run *run)
 {
-	return run->began;
+	return poller_state(run->poller)->began;
 }
 
-bool probe_run_end(struct probe_run *run)
+enum code probe_set_open(struct probe_set *set, struct error *error)
 {
-	run->is_on = false;
-	run->obstacle[0] = '\0';
-	run->has_answered = true;
-	timer_stop(run->timer);
-	if (run->task != NULL)
-		task_kill(run->task);
-	return run->task != NULL;
+	const struct resource *resource = set->resource;
+	const struct config *config = resource->context->config;
+	const uint8_t index = (uint8_t)(resource->config - config->resources);
+	for (const struct config_probe *probe = probe_next(config, index, nullptr);
+	     probe != nullptr; probe = probe_next(config, index, probe)) {
+		struct probe_run *run = &set->runs[set->count++];
+		const struct poller_settings settings = {.context = run,
+		                                         .rules = rules_of,
+		                                         .start = start,
+		                                         .kill = kill_run,
+		                                         .timed_out = on_timed_out};
+		*run =
+		    (struct probe_run){.set = set,
+		                       .config = probe,
+		                       .count = {.rise = (uint8_t)resource->config->probe_rise,
+		                                 .fall = (uint8_t)resource->config->probe_fall,
+		                                 .is_up = true},
+		                       .poller = poller_open(resource->context->loop, &settings)};
+		if (run->poller == nullptr)
+			return error_set(error, CODE_SYSTEM, "out of memory");
+		(void)probe_account(&set->accounts[probe->kind], resource, probe->kind);
+	}
+	return CODE_OK;
 }
 
-struct probe_run *probe_run_open(const struct probe_run_options *options)
+void probe_set_close(struct probe_set *set)
 {
-	struct probe_run *run = calloc(1, sizeof *run);
-	if (run == NULL)
-		return NULL;
-	run->options = *options;
-	run->timer = timer_open(options->resource->context->loop, on_timer, run);
-	if (run->timer != NULL)
-		return run;
-	free(run);
-	return NULL;
-}
-
-void probe_run_close(struct probe_run *run)
-{
-	if (run == NULL)
-		return;
-	task_close(run->task);
-	timer_close(run->timer);
-	free(run);
+	for (uint8_t i = 0; i < set->count; i++) {
+		task_close(set->runs[i].task);
+		poller_close(set->runs[i].poller);
+	}
 }
 
 static bool asks_network(enum probe_kind kind)

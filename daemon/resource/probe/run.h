@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Runs one probe repeatedly, and counts its results. The caller decides on their consequences.
+ * Runs the probes of one resource, each on its own poller. The caller decides on the consequences
+ * of their results.
  */
 #pragma once
 
@@ -9,54 +10,47 @@
 #include "config/value.h"
 #include "daemon/child/account.h"
 #include "daemon/resource/resource.h"
+#include "proto/base/polling.h"
 
-/* A probe is up after `rise` successes in a row, and down after `fall` failures in a row. */
-struct probe_count {
-	uint8_t rise, fall; /* the thresholds for going up and down; at least 1 */
-	bool is_up;
-	uint8_t in_row; /* consecutive results that contradict `is_up` */
+struct probe_set;
+
+struct probe_run {
+	struct probe_set *set;
+	const struct config_probe *config;
+	struct polling_count count;  /* the caller adds the results that count */
+	struct poller *poller;       /* owned */
+	struct task *task;           /* owned; nullptr if no process of the last run is left */
+	char obstacle[DETAIL_BYTES]; /* why the last run could not be executed, or "" */
 };
 
-enum probe_change { PROBE_SAME, PROBE_ROSE, PROBE_FELL };
-
-/* Counts the result of a run. */
-enum probe_change probe_count_add(struct probe_count *count, bool has_succeeded);
-
-/* The result of one run. A probe that cannot be started, as when its account may not log on, proves
- * nothing. */
-enum probe_result { PROBE_SUCCEEDED, PROBE_FAILED, PROBE_CANNOT_RUN };
-
-struct probe_run;
-
-struct probe_run_options {
-	struct resource *resource; /* borrowed until probe_run_close, like all these pointers */
-	const struct config_probe *probe;
-	const struct account *account;
-	const char *what; /* the name of the probe's run record: one of probe_parts */
-	/* Called from the event loop when a run has ended; `reason` is NULL after a success. Both
-	 * callbacks may call probe_run_begin and probe_run_end. */
-	void (*answered)(void *context, enum probe_result result, const char *reason);
-	/* Called after probe_run_end, when no process of the last run is left. */
-	void (*gone)(void *context);
-	void *context;
+struct probe_set {
+	struct resource *resource; /* borrowed */
+	/* Called from the event loop with the result of a run of runs[index]; `reason` is nullptr
+	 * after a success. It may begin or end any probe. */
+	void (*answered)(struct resource *resource, uint8_t index, enum polling_result result,
+	                 const char *reason);
+	struct account accounts[PROBE_KINDS];
+	uint8_t count;
+	struct probe_run runs[CONFIG_RESOURCE_PROBES_MAX];
 };
 
+/* Creates the probes without starting them. *set must be all zero except for `resource` and
+ * `answered`, must not move, and has to be closed even after an error. */
+enum code probe_set_open(struct probe_set *set, struct error *error);
 /* Starts probing. `is_up` means that the resource has been answering until now. Otherwise the first
  * run waits for probe_delay, and early failures are expected: retries come soon, with a delay that
  * doubles up to the interval. */
-void probe_run_begin(struct probe_run *run, bool is_up);
-/* Returns "a probe cannot run: REASON" if the last run could not be executed. Returns "" otherwise,
- * and after probe_run_end. */
-const char *probe_run_obstacle(const struct probe_run *run);
+void probe_set_begin(struct probe_set *set, bool is_up);
+/* Stops probing, and kills the running probes. The listener's `proceed` is called whenever the
+ * processes of a run are gone. */
+void probe_set_end(struct probe_set *set);
+/* Returns whether a process of any probe is left. */
+bool probe_set_is_busy(const struct probe_set *set);
+/* Frees the probes. A running process is left for the next worker to kill. */
+void probe_set_close(struct probe_set *set);
 /* Returns when the last run began. */
 struct instant probe_run_began(const struct probe_run *run);
-/* Stops probing, and kills a running probe. Returns false if no process is left, in which case
- * `gone` is not called. */
-bool probe_run_end(struct probe_run *run);
-/* Creates a probe without starting it. Returns NULL if out of memory. */
-struct probe_run *probe_run_open(const struct probe_run_options *options);
-/* Frees the probe. A running process is left for the next worker to kill. Accepts NULL. */
-void probe_run_close(struct probe_run *run);
+
 /* Returns the account that runs the resource's probes of this kind. May block on a name service. */
 const struct account *probe_account(struct account *account, const struct resource *resource,
                                     enum probe_kind kind);

@@ -11,7 +11,7 @@
 
 #include "config/command.h"
 #include "daemon/child/account.h"
-#include "daemon/child/program.h"
+#include "daemon/child/poller.h"
 #include "daemon/readiness/host_role.h"
 #include "daemon/resource/kinds/script_command.h"
 #include "daemon/resource/kinds/service_action.h"
@@ -22,20 +22,26 @@
 enum {
 	/* The least interval between checks on a standby; a shorter status_interval applies only to
 	 * the owner. */
-	STATUS_EVERY_MIN_MS = 1000,
+	COMMAND_EVERY_MIN_MS = 1000,
 	/* The time after which a silent monitor of a unit counts as hung; it normally prints a line
 	 * every few seconds. */
 	UNIT_SILENT_MS = 60 * 1000,
 	UNIT_AGAIN_MS = 10 * 1000,
 };
 
+static struct polling_rules command_rules(const struct resource *resource)
+{
+	const struct action_times times = resource_times(resource);
+
+	return (struct polling_rules){
+	    .interval = span_longer(times.interval, span_ms(COMMAND_EVERY_MIN_MS)),
+	    .timeout = times.status};
+}
+
 struct monitor {
 	struct monitor_settings settings;
-	struct program *program; /* owned; NULL if no program is running */
-	bool is_discarded;       /* the answer of `program` will be ignored */
-	struct instant due;      /* when the next process is due */
-	struct instant limit;    /* when `program` times out */
-	bool has_answered;       /* the monitor has answered since the last reset */
+	struct poller *poller; /* owned */
+	bool has_answered;     /* the monitor has answered since the last reset */
 };
 
 static bool has_unit(const struct monitor *monitor)
@@ -58,9 +64,9 @@ static void on_line(void *context, const char *line)
 	};
 	struct monitor *monitor = context;
 
-	if (!has_unit(monitor) || monitor->is_discarded)
+	if (!has_unit(monitor))
 		return;
-	monitor->limit = instant_plus(platform_now(), span_ms(UNIT_SILENT_MS));
+	poller_heard(monitor->poller);
 	answer(monitor, findings[service_sight_read(line)]);
 }
 
@@ -69,22 +75,18 @@ static void on_cut(void *context)
 {
 	struct monitor *monitor = context;
 
-	if (!has_unit(monitor))
-		return;
-	monitor->is_discarded = true;
-	monitor->due = INSTANT_PAST;
+	if (has_unit(monitor))
+		poller_discard(monitor->poller, INSTANT_PAST);
 }
 
-static void conclude(struct monitor *monitor, enum monitor_finding finding)
+static struct polling_rules monitor_rules(const void *context)
 {
-	struct span pause = resource_times(monitor->settings.resource).interval;
+	const struct monitor *monitor = context;
 
 	if (has_unit(monitor))
-		pause = span_ms(UNIT_AGAIN_MS);
-	else if (pause.ns < span_ms(STATUS_EVERY_MIN_MS).ns)
-		pause = span_ms(STATUS_EVERY_MIN_MS);
-	monitor->due = instant_plus(platform_now(), pause);
-	answer(monitor, finding);
+		return (struct polling_rules){.interval = span_ms(UNIT_AGAIN_MS),
+		                              .timeout = span_ms(UNIT_SILENT_MS)};
+	return command_rules(monitor->settings.resource);
 }
 
 static void on_ended(void *context, const struct program_end *end)
@@ -96,71 +98,52 @@ static void on_ended(void *context, const struct program_end *end)
 	const bool exited = end->problem[0] == '\0' && end->child.exited && !has_unit(monitor);
 	const int status = end->child.status;
 
-	program_close(monitor->program);
-	monitor->program = NULL;
-	if (!monitor->is_discarded)
-		conclude(monitor, findings[monitor->settings.resource->ops->dialect->verdict(
-				      exited, status, end->reason)]);
+	answer(monitor, findings[monitor->settings.resource->ops->dialect->verdict(exited, status,
+	                                                                           end->reason)]);
 }
 
-static void start(struct monitor *monitor, struct instant now)
+static void start(void *context)
 {
+	struct monitor *monitor = context;
 	struct resource *resource = monitor->settings.resource;
-	const struct program_events events = {
-	    .context = monitor, .line = on_line, .cut = on_cut, .ended = on_ended};
 	struct command command = resource->config->status;
 	struct task_call call;
 	struct error error;
 
+	if (monitor->settings.is_blind) {
+		poller_finish(monitor->poller, RUN_SUCCEEDED);
+		answer(monitor, FINDING_DOWN);
+		return;
+	}
 	if (has_unit(monitor)) {
 		command_begin_self(&command, "unit", "standby");
 		command_add(&command, resource->config->unit);
 	}
 	script_probe_call(&call, resource, &command, account_user(monitor->settings.account));
 	call.options.name = "standby";
-	monitor->is_discarded = false;
-	monitor->limit = instant_plus(now, has_unit(monitor) ? span_ms(UNIT_SILENT_MS)
-	                                                     : resource_times(resource).status);
-	if (program_start(&monitor->program, resource->context->loop, &call.options,
-	                  PROGRAM_NO_LIMIT, &events, &error) != CODE_OK)
-		conclude(monitor, FINDING_UNKNOWN);
+	if (poller_run(monitor->poller, &call.options, &error) != CODE_OK)
+		answer(monitor, FINDING_UNKNOWN);
 }
 
-bool monitor_turn(struct monitor *monitor, struct instant now, bool may_start)
+bool monitor_turn(struct monitor *monitor, bool may_start)
 {
-	if (monitor->program != NULL) {
-		if (monitor->limit.ns == INSTANT_NEVER.ns ||
-		    (!monitor->is_discarded && instant_before(now, monitor->limit)))
-			return false;
-		program_kill(monitor->program);
-		monitor->limit = INSTANT_NEVER;
-		return false;
-	}
-	if (!may_start || instant_before(now, monitor->due))
-		return false;
-	if (monitor->settings.is_blind)
-		conclude(monitor, FINDING_DOWN);
-	else
-		start(monitor, now);
-	return !monitor->settings.is_blind;
+	return poller_turn(monitor->poller, may_start) && !monitor->settings.is_blind;
 }
 
 void monitor_reset(struct monitor *monitor, struct instant due)
 {
-	monitor->is_discarded = true;
-	monitor->due = due;
+	poller_discard(monitor->poller, due);
 	monitor->has_answered = false;
 }
 
 void monitor_hasten(struct monitor *monitor)
 {
-	if (monitor->due.ns != INSTANT_NEVER.ns)
-		monitor->due = INSTANT_PAST;
+	poller_hasten(monitor->poller);
 }
 
 bool monitor_is_busy(const struct monitor *monitor)
 {
-	return monitor->program != NULL && !has_unit(monitor);
+	return poller_is_busy(monitor->poller) && !has_unit(monitor);
 }
 
 bool monitor_is_current(const struct monitor *monitor)
@@ -175,7 +158,19 @@ struct monitor *monitor_open(const struct monitor_settings *settings)
 	if (monitor == NULL)
 		return NULL;
 	monitor->settings = *settings;
-	monitor_reset(monitor, INSTANT_PAST);
+	monitor->poller = poller_open(settings->resource->context->loop,
+	                              &(struct poller_settings){.context = monitor,
+	                                                        .rules = monitor_rules,
+	                                                        .start = start,
+	                                                        .takes_turns = true,
+	                                                        .line = on_line,
+	                                                        .cut = on_cut,
+	                                                        .ended = on_ended});
+	if (monitor->poller == nullptr) {
+		free(monitor);
+		return nullptr;
+	}
+	poller_request(monitor->poller, INSTANT_PAST);
 	return monitor;
 }
 
@@ -183,7 +178,7 @@ void monitor_close(struct monitor *monitor)
 {
 	if (monitor == NULL)
 		return;
-	program_close(monitor->program);
+	poller_close(monitor->poller);
 	free(monitor);
 }
 
@@ -193,21 +188,17 @@ enum {
 	 * may be waiting for a fix to show. */
 	MISSING_EVERY_MS = 2 * 1000,
 	TIME_LIMIT_MS = 10 * 1000,
-	/* The least interval between `standby` commands; a shorter status_interval applies only to
-	 * the owner. */
-	COMMAND_EVERY_MIN_MS = 1000,
 };
 
 struct basis {
 	const struct resource *resource;
-	struct instant due;
+	/* owned; nullptr if the check was closed, and is freed when `request` ends */
+	struct poller *poller;
 	char lack[HOST_ROLE_WHY_BYTES];
-	bool is_sought, has_result;
+	bool has_result;
 	void (*concluded)(void *context);
 	void *context;
-	struct program *program; /* owned; NULL if no program is running */
 	uv_fs_t request;
-	bool is_closed;         /* the struct is freed when the pending request ends */
 	struct account account; /* the account that a `standby` command runs as */
 };
 
@@ -221,19 +212,28 @@ bool basis_is_unanswered(const struct basis *basis)
 	return basis_is_command(basis) && !basis->has_result;
 }
 
+static bool is_agent(const struct basis *basis)
+{
+	return !basis_is_command(basis) && basis->resource->ops->basis == BASIS_AGENT;
+}
+
+static struct polling_rules basis_rules(const void *context)
+{
+	const struct basis *basis = context;
+	/* The search for an agent's file runs in a thread, which cannot be killed. */
+	struct polling_rules rules = {.interval = span_ms(PRESENT_EVERY_MS),
+	                              .timeout = span_ms(is_agent(basis) ? 0 : TIME_LIMIT_MS)};
+
+	if (basis_is_command(basis))
+		rules = command_rules(basis->resource);
+	if (basis->lack[0] != '\0')
+		rules.interval = span_shorter(rules.interval, span_ms(MISSING_EVERY_MS));
+	return rules;
+}
+
 static void conclude_basis(struct basis *basis, const char *lack)
 {
-	const struct span least = span_ms(COMMAND_EVERY_MIN_MS), most = span_ms(MISSING_EVERY_MS);
-	struct span pause = basis_is_command(basis) ? resource_times(basis->resource).interval
-	                                            : span_ms(PRESENT_EVERY_MS);
-
-	if (pause.ns < least.ns)
-		pause = least;
-	if (lack[0] != '\0' && pause.ns > most.ns)
-		pause = most;
 	(void)snprintf(basis->lack, sizeof basis->lack, "%.*s", HOST_ROLE_WHY_BYTES - 1, lack);
-	basis->due = instant_plus(platform_now(), pause);
-	basis->is_sought = false;
 	basis->has_result = true;
 	basis->concluded(basis->context);
 }
@@ -245,33 +245,27 @@ static void on_agent(uv_fs_t *request)
 	char lack[HOST_ROLE_WHY_BYTES];
 
 	uv_fs_req_cleanup(request);
-	if (basis->is_closed) {
+	if (basis->poller == nullptr) {
 		free(basis);
 		return;
 	}
 	(void)snprintf(lack, sizeof lack, "agent %.128s is not installed",
 	               basis->resource->config->agent);
+	poller_finish(basis->poller, is_missing ? RUN_FAILED : RUN_SUCCEEDED);
 	conclude_basis(basis, is_missing ? lack : "");
 }
 
-static bool seek_agent(struct basis *basis)
+static void seek_agent(struct basis *basis)
 {
 	basis->request.data = basis;
-	return uv_fs_stat(basis->resource->context->loop, &basis->request,
-	                  basis->resource->config->start.words, on_agent) == 0;
+	if (uv_fs_stat(basis->resource->context->loop, &basis->request,
+	               basis->resource->config->start.words, on_agent) == 0)
+		return;
+	poller_finish(basis->poller, RUN_MISSED);
+	conclude_basis(basis, "");
 }
 
-static void on_unit(void *context, const struct program_end *end)
-{
-	struct basis *basis = context;
-	const bool is_missing = end->child.exited && end->child.status == SERVICE_IS_DOWN;
-
-	program_close(basis->program);
-	basis->program = NULL;
-	conclude_basis(basis, is_missing ? end->reason : "");
-}
-
-static bool seek_unit(struct basis *basis)
+static void seek_unit(struct basis *basis)
 {
 	const struct resource *resource = basis->resource;
 	struct managed managed;
@@ -282,14 +276,13 @@ static bool seek_unit(struct basis *basis)
 	                                      .environment = (const char *const[]){units, NULL},
 	                                      .directory = "",
 	                                      .name = "standby"};
-	const struct program_events events = {.context = basis, .ended = on_unit};
 
 	command_begin_self(&command, "unit", "find");
 	command_add(&command, resource->config->unit);
 	managed_list(&managed, resource->context->config, resource->config);
 	managed_format(&managed, units);
-	return program_start(&basis->program, resource->context->loop, &options, PROGRAM_NO_LIMIT,
-	                     &events, &error) == CODE_OK;
+	if (poller_run(basis->poller, &options, &error) != CODE_OK)
+		conclude_basis(basis, "");
 }
 
 static void refuse(struct basis *basis, const char *why)
@@ -301,9 +294,8 @@ static void refuse(struct basis *basis, const char *why)
 	conclude_basis(basis, lack);
 }
 
-static void on_command(void *context, const struct program_end *end)
+static void judge_command(struct basis *basis, const struct program_end *end)
 {
-	struct basis *basis = context;
 	char line[OUTPUT_LINE_BYTES];
 
 	memcpy(line, end->last_line, sizeof line);
@@ -316,69 +308,58 @@ static void on_command(void *context, const struct program_end *end)
 		refuse(basis, "the `standby` command took longer than status_timeout");
 	else
 		refuse(basis, line[0] != '\0' ? line : "the resource's `standby` command failed");
-	program_close(basis->program);
-	basis->program = NULL;
+}
+
+static void on_basis_ended(void *context, const struct program_end *end)
+{
+	struct basis *basis = context;
+	const bool is_missing = end->child.exited && end->child.status == SERVICE_IS_DOWN;
+
+	if (basis_is_command(basis))
+		judge_command(basis, end);
+	else
+		conclude_basis(basis, is_missing ? end->reason : "");
 }
 
 static void run_command(struct basis *basis)
 {
 	const struct resource *resource = basis->resource;
-	const struct program_events events = {.context = basis, .ended = on_command};
 	struct error error = basis->account.error;
 	struct task_call call;
 
 	task_call_fill(&call, resource, "standby", &resource->config->standby,
 	               account_user(&basis->account));
 	call.options.name = "standby";
-	if (error.code != CODE_OK ||
-	    program_start(&basis->program, resource->context->loop, &call.options, PROGRAM_NO_LIMIT,
-	                  &events, &error) != CODE_OK)
-		refuse(basis, error.text);
+	if (error.code != CODE_OK)
+		poller_finish(basis->poller, RUN_MISSED);
+	else if (poller_run(basis->poller, &call.options, &error) == CODE_OK)
+		return;
+	refuse(basis, error.text);
 }
 
-void basis_seek(struct basis *basis, struct instant now)
+static void seek(void *context)
 {
-	basis->due =
-	    instant_plus(now, basis_is_command(basis) ? resource_times(basis->resource).status
-	                                              : span_ms(TIME_LIMIT_MS));
-	if (basis->program != NULL)
-		program_kill(basis->program);
-	if (basis->is_sought)
-		return;
-	basis->is_sought = true;
+	struct basis *basis = context;
+
 	if (basis_is_command(basis))
 		run_command(basis);
-	else if (basis->resource->ops->basis == BASIS_AGENT ? !seek_agent(basis)
-	                                                    : !seek_unit(basis))
-		conclude_basis(basis, "");
+	else if (is_agent(basis))
+		seek_agent(basis);
+	else
+		seek_unit(basis);
 }
 
-bool basis_turn(struct basis *basis, struct instant now, bool may_start)
+struct poller *basis_poller(const struct basis *basis)
 {
-	const bool was_sought = basis->is_sought;
-
-	if (instant_before(now, basis->due) || !(was_sought || may_start))
-		return false;
-	basis_seek(basis, now);
-	return !was_sought;
-}
-
-struct instant basis_due(const struct basis *basis)
-{
-	return basis->due;
-}
-
-bool basis_is_sought(const struct basis *basis)
-{
-	return basis->is_sought;
+	return basis->poller;
 }
 
 void basis_reset(struct basis *basis, struct instant due)
 {
 	basis->lack[0] = '\0';
 	basis->has_result = false;
-	if (!basis->is_sought)
-		basis->due = due;
+	if (!poller_is_busy(basis->poller))
+		poller_discard(basis->poller, due);
 }
 
 const char *basis_lack(const struct basis *basis)
@@ -419,7 +400,17 @@ struct basis *basis_open(const struct resource *resource, void (*concluded)(void
 	basis->resource = resource;
 	basis->concluded = concluded;
 	basis->context = context;
-	basis->due = INSTANT_PAST;
+	basis->poller = poller_open(resource->context->loop,
+	                            &(struct poller_settings){.context = basis,
+	                                                      .rules = basis_rules,
+	                                                      .start = seek,
+	                                                      .takes_turns = true,
+	                                                      .ended = on_basis_ended});
+	if (basis->poller == nullptr) {
+		free(basis);
+		return nullptr;
+	}
+	poller_request(basis->poller, INSTANT_PAST);
 	if (basis_is_command(basis))
 		account_choose(&basis->account, resource->config->user, resource->context->self);
 	return basis;
@@ -429,8 +420,10 @@ void basis_close(struct basis *basis)
 {
 	if (basis == NULL)
 		return;
-	program_close(basis->program);
-	basis->is_closed = true;
-	if (!basis->is_sought || basis->program != NULL)
+	const bool has_request = is_agent(basis) && poller_is_busy(basis->poller);
+
+	poller_close(basis->poller);
+	basis->poller = nullptr;
+	if (!has_request)
 		free(basis);
 }

@@ -6,6 +6,7 @@
  */
 #pragma once
 
+#include "daemon/child/poller.h"
 #include "daemon/resource/kinds/script_command.h"
 #include "daemon/resource/resource.h"
 
@@ -22,9 +23,9 @@ struct monitor_settings {
 
 /* Creates a monitor without starting anything. Returns NULL if out of memory. */
 struct monitor *monitor_open(const struct monitor_settings *settings);
-/* Kills a check that has timed out and, if `may_start`, starts a check that is due. Returns true if
+/* Kills a check that was discarded and, if `may_start`, starts a check that is due. Returns true if
  * it started a process. Must be called at least once a second while the resource should be down. */
-bool monitor_turn(struct monitor *monitor, struct instant now, bool may_start);
+bool monitor_turn(struct monitor *monitor, bool may_start);
 /* Discards the result of the running check, and schedules the next check for `due`. Only writes to
  * memory: the process is killed by the next monitor_turn. */
 void monitor_reset(struct monitor *monitor, struct instant due);
@@ -55,16 +56,8 @@ bool basis_is_command(const struct basis *basis);
 /* Returns whether the prerequisite is a `standby` command that has not answered since basis_open or
  * basis_reset. */
 bool basis_is_unanswered(const struct basis *basis);
-/* Returns when the next prerequisite check is due or, while a check is running, when it times
- * out. */
-struct instant basis_due(const struct basis *basis);
-bool basis_is_sought(const struct basis *basis);
-/* Begins a prerequisite check, or kills the running check. To be called at the time that basis_due
- * returns. */
-void basis_seek(struct basis *basis, struct instant now);
-/* Calls basis_seek if it is due, but begins a check only if `may_start`. Returns true if a check
- * has begun. */
-bool basis_turn(struct basis *basis, struct instant now, bool may_start);
+/* Returns the poller of the check, which takes turns. It is borrowed until basis_close. */
+struct poller *basis_poller(const struct basis *basis);
 /* Forgets any missing prerequisite, and delays the next check until `due`. */
 void basis_reset(struct basis *basis, struct instant due);
 /* Returns a human-readable text (borrowed) that says which prerequisite is missing, or "" if none

@@ -332,28 +332,25 @@ static void on_concluded(void *context)
  * are. */
 static void seek_next(struct standby *standby, struct instant now)
 {
-	struct basis *next = NULL;
+	struct poller *next = nullptr;
 
 	for (unsigned i = 0; i < standby->count; i++) {
 		struct basis *basis = standby->subjects[i].basis;
 
 		if (basis == NULL || basis_is_command(basis))
 			continue;
-		if (basis_is_sought(basis)) {
-			next = basis;
-			break;
-		}
+		struct poller *poller = basis_poller(basis);
+
+		if (poller_is_busy(poller))
+			return;
 		if (!standby->subjects[i].is_claimed &&
-		    (next == NULL || instant_before(basis_due(basis), basis_due(next))))
-			next = basis;
+		    (next == nullptr || instant_before(poller_due(poller), poller_due(next))))
+			next = poller;
 	}
-	if (next == NULL ||
-	    instant_before(now,
-	                   instant_later(basis_due(next),
-	                                 instant_later(standby->seek_at, standby->paused_until))))
-		return;
-	standby->seek_at = instant_plus(now, span_ms(TICK_MS));
-	basis_seek(next, now);
+	if (next != nullptr &&
+	    poller_turn(
+		next, instant_reached(now, instant_later(standby->seek_at, standby->paused_until))))
+		standby->seek_at = instant_plus(now, span_ms(TICK_MS));
 }
 
 /* --- the turn */
@@ -377,12 +374,12 @@ static bool start_one(struct standby *standby, struct instant now)
 		    (instant_reached(now, standby->paused_until) || is_awaited(subject)) &&
 		    (is_unit(subject) || busy < STATUS_AT_ONCE_MAX);
 
-		if (subject->monitor != NULL && monitor_turn(subject->monitor, now, may_start))
+		if (subject->monitor != NULL && monitor_turn(subject->monitor, may_start))
 			has_started = true;
 		if (subject->basis != NULL && basis_is_command(subject->basis) &&
-		    basis_turn(subject->basis, now,
-		               (may_start || basis_is_unanswered(subject->basis)) && !has_started &&
-		                   !subject->is_claimed))
+		    poller_turn(basis_poller(subject->basis),
+		                (may_start || basis_is_unanswered(subject->basis)) &&
+		                    !has_started && !subject->is_claimed))
 			has_started = true;
 	}
 	standby->next += has_started;
@@ -442,7 +439,7 @@ static void on_turn(void *context)
 			runner_observe(standby->settings.runner, subject->index, FINDING_UNKNOWN);
 		is_idle = is_idle && subject->is_claimed &&
 		          view_of(subject).watch->state == STRAY_NONE &&
-		          (subject->basis == NULL || !basis_is_sought(subject->basis));
+		          (subject->basis == NULL || !poller_is_busy(basis_poller(subject->basis)));
 	}
 	for (unsigned i = 0; i < standby->count; i++)
 		is_waiting = is_waiting || is_awaited(&standby->subjects[i]);
