@@ -10,6 +10,7 @@
 
 START_TEST(a_role_that_belongs_in_the_middle_is_kept_and_equal_ones_keep_their_order)
 {
+	static const char *const names[] = {"a", "b", "c", "d"};
 	struct status *status =
 	    status_take(cJSON_Parse("{\"roles\":[{\"name\":\"a\",\"priority\":2},"
 	                            "{\"name\":\"d\",\"priority\":0},"
@@ -18,7 +19,7 @@ START_TEST(a_role_that_belongs_in_the_middle_is_kept_and_equal_ones_keep_their_o
 	role_order_apply(status, ORDER_PRIORITY);
 	ck_assert_uint_eq(status->roles.count, 4);
 	for (int i = 0; i < 4; i++)
-		ck_assert_int_eq(role_order_place(status, (char[]){(char)('a' + i), '\0'}), i);
+		ck_assert_int_eq(role_order_place(status, names[i]), i);
 	decode_free(status);
 }
 END_TEST
