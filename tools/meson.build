@@ -139,6 +139,8 @@ schemas = {
   'facts': '../daemon/status/facts.schema.json',
   'gathered': 'client/gathered.schema.json',
   'host_check': 'check/host_check.schema.json',
+  'role_question': 'config/role/question.schema.json',
+  'role_survey': 'config/role/survey.schema.json',
   'status': '../daemon/status/status.schema.json',
   'what_if': '../daemon/control/what_if.schema.json',
   'witnessed': '../daemon/witness/witnessed.schema.json',

@@ -234,7 +234,7 @@ static bool would_refuse_reload(const struct check *check, const struct status *
 {
 	struct config *config = config_for_daemon(check->options, check->config->setup.self);
 	const struct edit_verdict verdict =
-	    judge_edit(check->options, config != NULL ? config : check->config, status->json,
+	    judge_edit(check->options, config != NULL ? config : check->config, status,
 	               EDIT_OF_MEMBER & ~EDIT_NO_PROGRAM, NULL);
 
 	free(config);

@@ -116,32 +116,32 @@ void config_diff_print(const cJSON *lines, const struct paint *paint)
 
 /* Compares the digests of the two files. The lines cannot decide, because they hold each host's own
  * values and default users. */
-static bool are_same(const cJSON *here, const cJSON *there)
+static bool are_same(const struct gathered_member *here, const struct gathered_member *there)
 {
-	const char *ours = json_string(json_get(here, "document"), "digest", NULL);
+	const char *ours = json_string(here->document, "digest", NULL);
 
-	return json_equals(json_get(there, "document"), "digest", ours);
+	return json_equals(there->document, "digest", ours);
 }
 
 /* Prints how the member `name` differs from this host. `found` has both, in any order. */
-static enum exit_code compare(const cJSON *found, const char *name)
+static enum exit_code compare(const struct gathered *found, const char *name)
 {
-	const cJSON *members = json_get(found, "members");
-	const char *self = json_string(found, "self", "?");
-	const cJSON *here = json_named(members, self), *there = json_named(members, name);
+	const char *self = found->self;
+	const struct gathered_member *here = gathered_member_named(&found->members, self);
+	const struct gathered_member *there = gathered_member_named(&found->members, name);
 	const struct paint paint = paint_stdout();
 	cJSON *lines;
 
-	if (!json_is(there, "ok")) {
+	if (!there->ok) {
 		(void)fprintf(stderr, "failoverd: config: %s: %s\n", name,
-		              json_string(there, "error", "no answer"));
+		              text_or(there->error, "no answer"));
 		return EXIT_REFUSED;
 	}
-	lines = config_diff(json_get(here, "document"), json_get(there, "document"));
+	lines = config_diff(here->document, there->document);
 	const bool is_same = are_same(here, there);
 	if (is_same)
 		(void)printf("%s and %s have the same configuration%s\n", self, name,
-		             json_is(json_get(here, "document"), "lacks_digest_key")
+		             json_is(here->document, "lacks_digest_key")
 		                 ? ", but without a digest_key the arguments, variables and "
 		                   "parameters in it are not compared"
 		                 : "");
@@ -157,12 +157,11 @@ static enum exit_code run_config_diff(const struct options *options)
 {
 	const char *name = options->operands[0];
 	const struct gather_question question = {"config", "config", name, options->timeout};
-	cJSON *found = NULL;
+	[[gnu::cleanup(cleanup_gathered)]] struct gathered *found = nullptr;
 	enum exit_code result = gather(options, &question, &found);
 
 	if (result == EXIT_DONE)
 		result = compare(found, name);
-	cJSON_Delete(found);
 	return result;
 }
 

@@ -105,82 +105,79 @@ struct config *config_for_daemon(const struct options *options, uint8_t self)
 	return config_as_member(load_file(options->config, false), options, self);
 }
 
-/* Returns the id of the member that the JSON field names, or 0 if it names none. */
-static uint64_t id_in(const cJSON *object, const char *field)
+/* Returns the id of a member, or 0 if the name is empty. */
+static uint64_t id_of(const char *name)
 {
-	const char *name = json_string(object, field, NULL);
-
-	return name != NULL ? name_id(name) : 0;
+	return text_is_set(name) ? name_id(name) : 0;
 }
 
-static void observe_role(const struct edit *edit, const cJSON *seen, struct edit_role *role)
+static void observe_role(const struct edit *edit, const struct status_role *seen,
+                         struct edit_role *role)
 {
-	const cJSON *owner = view_node(seen, json_string(seen, "owner", "")), *copy;
+	const struct status_role_node *owner = view_node(seen, seen->owner);
 
-	if (seen == NULL)
+	if (!seen->is_present)
 		return;
-	role->owner = id_in(seen, "owner");
-	role->has_owner_switched = json_is(owner, "config_differs");
-	role->holder = id_in(json_get(seen, "vote"), "holder");
-	role->is_promised = json_double(json_get(seen, "vote"), "promised_ms") > 0;
-	role->is_stopped = json_equals(seen, "wanted", "stopped");
+	role->owner = id_of(seen->owner);
+	role->has_owner_switched = owner->config_differs;
+	role->holder = id_of(seen->vote.holder);
+	role->is_promised = seen->vote.promised_ms > 0;
+	role->is_stopped = seen->wanted == STATUS_ROLE_WANTED_STOPPED;
 	/* Count the role as up if its owner says so, which it does even while one of the role's
 	 * resources is stopped by hand. */
 	role->is_up = !role->is_stopped &&
-	              (json_equals(seen, "phase", "up") || json_equals(owner, "phase", "up"));
-	role->is_seeded = json_is(json_get(seen, "replication"), "seeded");
+	              (seen->phase == STATUS_ROLE_PHASE_UP || strcmp(owner->phase, "up") == 0);
+	role->is_seeded = seen->replication.seeded;
 	role->in_sync = 0;
-	cJSON_ArrayForEach(copy, copies_of(seen))
-	{
+	FOR_EACH (copy, seen->replication.copies)
 		if (copy_is_in_sync(copy))
-			role->in_sync |= member_bit(
-			    setup_member_of(&edit->before->setup, id_in(copy, "member")));
-	}
+			role->in_sync |=
+			    member_bit(setup_member_of(&edit->before->setup, id_of(copy->member)));
 }
 
-static void observe_members(struct edit *edit, const cJSON *members)
+static void observe_members(struct edit *edit, const struct status_member_list *members)
 {
 	const struct setup *before = &edit->before->setup, *after = &edit->after->setup;
 
 	for (uint8_t i = 0; i < before->member_count; i++) {
-		const cJSON *member = json_named(members, before->members[i].name);
+		const struct status_member *member =
+		    status_member_named(members, before->members[i].name);
 
-		if (json_equals(member, "state", "up"))
+		if (member->state == STATUS_MEMBER_STATE_UP)
 			edit->heard |= member_bit(i) | member_bit(before->self);
-		edit->voting |= json_is(member, "votes") ? member_bit(i) : 0;
-		edit->paused |= json_is(member, "paused") ? member_bit(i) : 0;
-		edit->witness_room +=
-		    (unsigned)json_double(json_get(member, "witness"), "room_for_roles");
+		edit->voting |= member->votes ? member_bit(i) : 0;
+		edit->paused |= member->paused ? member_bit(i) : 0;
+		edit->witness_room += (unsigned)member->witness.room_for_roles.value;
 	}
 	for (uint8_t i = 0; i < after->member_count; i++) {
-		const cJSON *member = json_named(members, after->members[i].name);
+		const struct status_member *member =
+		    status_member_named(members, after->members[i].name);
 
 		/* A member that only the new file names cannot have any other file, so it counts as
 		 * switched. */
-		if (member == NULL || json_is(member, "config_differs"))
+		if (!member->is_present || member->config_differs)
 			edit->switched |= member_bit(i);
 	}
 }
 
-static void observe(struct edit *edit, const cJSON *status)
+static void observe(struct edit *edit, const struct status *status)
 {
 	const struct config *before = edit->before, *after = edit->after;
-	const cJSON *members = json_get(status, "members"), *roles = json_get(status, "roles");
-	const cJSON *quorum = json_get(status, "quorum");
+	const struct status_member *self = status_member_named(&status->members, status->self);
 
-	(void)snprintf(edit->self, sizeof edit->self, "%s", json_string(status, "self", ""));
+	(void)snprintf(edit->self, sizeof edit->self, "%s", status->self);
 	edit->is_blind = false;
-	edit->has_spare_vote =
-	    json_double(quorum, "voters_heard") > json_double(quorum, "votes_needed");
-	edit->is_in_maintenance = cJSON_IsObject(json_get(status, "maintenance"));
-	observe_members(edit, members);
+	edit->has_spare_vote = status->quorum.voters_heard > status->quorum.votes_needed;
+	edit->is_in_maintenance = status->maintenance.is_present;
+	observe_members(edit, &status->members);
 	for (uint8_t r = 0; r < before->setup.role_count; r++)
-		observe_role(edit, json_named(roles, before->setup.roles[r].name), &edit->had[r]);
+		observe_role(edit, status_role_named(&status->roles, before->setup.roles[r].name),
+		             &edit->had[r]);
 	for (uint8_t r = 0; r < after->setup.role_count; r++)
-		observe_role(edit, json_named(roles, after->setup.roles[r].name), &edit->have[r]);
+		observe_role(edit, status_role_named(&status->roles, after->setup.roles[r].name),
+		             &edit->have[r]);
 	for (uint8_t i = 0; i < before->resource_count; i++)
-		edit->is_stray[i] = json_lists(json_get(json_named(members, edit->self), "strays"),
-		                               before->resources[i].name);
+		edit->is_stray[i] = text_list_has(&self->strays, before->resources[i].name);
 }
 
 /* Notes which start programs are missing. Only new programs are checked, so that a hung file system
@@ -217,7 +214,7 @@ static struct edit_verdict explain(struct edit_verdict verdict, struct reload_sc
 	return verdict;
 }
 
-static struct edit_verdict judge_with_status(struct edit *edit, const cJSON *status,
+static struct edit_verdict judge_with_status(struct edit *edit, const struct status *status,
                                              unsigned objections, struct buffer *others)
 {
 	struct reload_schedule placed;
@@ -248,11 +245,12 @@ static void object_to_exposed(void *context, const struct exposed *exposed)
 }
 
 struct edit_verdict judge_edit(const struct options *options, const struct config *after,
-                               const cJSON *status, unsigned objections, struct buffer *others)
+                               const struct status *status, unsigned objections,
+                               struct buffer *others)
 {
 	struct config *before = config_in_use(options, status != NULL);
 	struct edit edit = {.before = before, .after = after};
-	uint64_t self = id_in(status, "self");
+	uint64_t self = status != nullptr ? id_of(status->self) : 0;
 
 	if (before == NULL)
 		return (struct edit_verdict){0};

@@ -4,12 +4,11 @@
  */
 #pragma once
 
-#include <cjson/cJSON.h>
-
 #include "config/edit.h"
 #include "daemon/base/buffer.h"
 #include "daemon/main/host.h"
 #include "daemon/main/options.h"
+#include "tools/status_types.h"
 
 /* Loads the configuration that this host's daemon uses or, if `runs` is false, the last one that
  * was applied. The caller frees the result, which is NULL if it cannot be read. Blocks on the disk
@@ -37,4 +36,5 @@ struct config *config_as_member(struct config *config, const struct options *opt
  * daemon. Returns the first objection. If a daemon runs, each further objection is added as a line
  * to `others`, which may be NULL. */
 struct edit_verdict judge_edit(const struct options *options, const struct config *after,
-                               const cJSON *status, unsigned objections, struct buffer *others);
+                               const struct status *status, unsigned objections,
+                               struct buffer *others);

@@ -24,13 +24,14 @@
 #include "tools/config/judge.h"
 #include "tools/config/preview.h"
 #include "tools/config/schedule.h"
+#include "tools/facts_types.h"
 #include "tools/watchdog/watchdog.h"
 
 enum { NUMBER_BASE = 10, WORD_BYTES = 24 };
 
 struct plan {
 	const struct config *after;
-	const cJSON *status;
+	const struct status *status;
 	const char *self;
 	struct reload_schedule placed;
 	struct buffer *lines;
@@ -60,9 +61,9 @@ static void note_act(void *context, uint8_t role, const char *resource, enum pre
 		buffer_add(acts, "%s%s %s", acts->length > 0 ? ", " : "", actions[what], resource);
 }
 
-static bool is_here(const struct plan *plan, const cJSON *role)
+static bool is_here(const struct plan *plan, const struct status_role *role)
 {
-	return json_equals(role, "owner", plan->self);
+	return strcmp(role->owner, plan->self) == 0;
 }
 
 /* Previews what the reload does to the resources of the roles that stay on this node. */
@@ -73,7 +74,6 @@ static void preview(struct plan *plan, const char *run_dir)
 	const struct cleanup_options asked = {
 	    .config = config, .run_dir = run_dir, .adopted = epochs};
 	struct error error;
-	const cJSON *role;
 
 	if (config == NULL) {
 		buffer_add(plan->lines, "resources: cannot tell what changes with the new "
@@ -81,11 +81,10 @@ static void preview(struct plan *plan, const char *run_dir)
 		return;
 	}
 	config_copy(config, plan->after);
-	cJSON_ArrayForEach(role, json_get(plan->status, "roles"))
-	{
-		const uint64_t id = name_id(json_string(role, "name", ""));
+	FOR_EACH (role, plan->status->roles) {
+		const uint64_t id = name_id(role->name);
 
-		if (json_equals(role, "wanted", "stopped") &&
+		if (role->wanted == STATUS_ROLE_WANTED_STOPPED &&
 		    setup_role_of(&plan->after->setup, id) < plan->after->setup.role_count)
 			stopped |= UINT64_C(1) << setup_role_of(&plan->after->setup, id);
 		if (!is_here(plan, role))
@@ -97,8 +96,7 @@ static void preview(struct plan *plan, const char *run_dir)
 		const uint8_t index = setup_role_of(&config->setup, id);
 
 		if (index < config->setup.role_count)
-			epochs[index] =
-			    strtoull(json_string(role, "epoch_text", "0"), NULL, NUMBER_BASE);
+			epochs[index] = strtoull(role->epoch_text, NULL, NUMBER_BASE);
 	}
 	if (reload_preview(&asked, stopped, (struct preview_listener){note_act, plan}, &error) !=
 	    CODE_OK)
@@ -117,7 +115,7 @@ static void add_change(struct plan *plan, const char *what, const char *name, co
 /* Adds the line for a role that its owner will stop. The owner may be another node, since a role
  * that leaves this node can displace a role there. The next node is not named, because it depends
  * on which members have the new file by then. */
-static void add_departure(struct plan *plan, const cJSON *role, uint8_t index)
+static void add_departure(struct plan *plan, const struct status_role *role, uint8_t index)
 {
 	const struct setup *setup = &plan->after->setup;
 	const struct constraint constraint = plan->placed.schedule.constraints[index];
@@ -126,7 +124,7 @@ static void add_departure(struct plan *plan, const cJSON *role, uint8_t index)
 	constraint_text(setup, constraint, why);
 	buffer_add(plan->lines, "role %s", setup->roles[index].name);
 	if (!is_here(plan, role))
-		buffer_add(plan->lines, " on %s", json_string(role, "owner", "?"));
+		buffer_add(plan->lines, " on %s", role->owner);
 	if (plan->placed.schedule.nodes[index] == NO_MEMBER) {
 		buffer_add(plan->lines, ": stopped: ");
 		reload_schedule_explain(&plan->placed, index, plan->lines);
@@ -149,12 +147,11 @@ static void add_departure(struct plan *plan, const cJSON *role, uint8_t index)
 /* Adds a line, and returns true, if the new file makes the role wait for its first data copy. */
 static bool add_seeding(struct plan *plan, uint8_t index)
 {
-	const cJSON *seen =
-	    json_named(json_get(plan->status, "roles"), plan->after->setup.roles[index].name);
+	const struct status_role *seen =
+	    status_role_named(&plan->status->roles, plan->after->setup.roles[index].name);
 	struct buffer why = {0};
 
-	if (!reload_schedule_awaits_seed(&plan->placed, index) ||
-	    cJSON_IsObject(json_get(seen, "replication")))
+	if (!reload_schedule_awaits_seed(&plan->placed, index) || seen->replication.is_present)
 		return false;
 	reload_schedule_explain(&plan->placed, index, &why);
 	add_change(plan, "role", plan->after->setup.roles[index].name,
@@ -190,40 +187,38 @@ static enum code add_copy(void *context, const char *name, const struct run_reco
 
 /* Adds the lines about a role's replicated data. `index` is the role's index in the new file, or
  * the role count if the file lacks it. */
-static void add_data(struct plan *plan, const cJSON *role, uint8_t index)
+static void add_data(struct plan *plan, const struct status_role *role, uint8_t index)
 {
-	const cJSON *data = json_get(role, "replication"), *copy;
-	const char *name = json_string(role, "name", "?");
+	const struct status_role_replication *data = &role->replication;
+	const char *name = role->name;
 	const bool is_kept = index < plan->after->setup.role_count;
 	const uint8_t least = is_kept ? plan->after->setup.roles[index].min_copies : 0;
 	unsigned receiving = 0;
 
-	cJSON_ArrayForEach(copy, copies_of(role))
-	{
-		receiving += copy_is_in_sync(copy) || cJSON_IsNumber(json_get(copy, "lag_ms"));
+	FOR_EACH (copy, data->copies) {
+		receiving += copy_is_in_sync(copy) || copy->lag_ms.is_known;
 		if (!is_kept && copy_is_in_sync(copy))
 			buffer_add(plan->lines, "role %s: node %s has its newest data\n", name,
-			           json_string(copy, "member", "?"));
+			           copy->member);
 	}
-	if (json_equals(copy_on(role, plan->self), "state", "rebuilding"))
+	if (copy_on(role, plan->self)->state == STATUS_ROLE_REPLICATION_COPY_STATE_REBUILDING)
 		buffer_add(
 		    plan->lines,
 		    "role %s: this change aborts the rebuild of the data copy on this node\n",
 		    name);
-	if (receiving > 0 && receiving < least && least > json_double(data, "min_copies") &&
-	    !json_is(data, "async"))
+	if (receiving > 0 && receiving < least && least > data->min_copies && !data->async)
 		buffer_add(plan->lines,
 		           "role %s: accepts no writes until %u copies of its data receive them "
 		           "(min_copies); now %u can\n",
 		           name, least, receiving);
 }
 
-static void add_role(struct plan *plan, const cJSON *role)
+static void add_role(struct plan *plan, const struct status_role *role)
 {
-	const char *name = json_string(role, "name", "?");
+	const char *name = role->name;
 	const uint8_t index = role_of(plan, name);
 
-	if (!json_is(role, "configured"))
+	if (!role->configured)
 		return;
 	if (index == plan->after->setup.role_count)
 		add_change(plan, "role", name,
@@ -243,16 +238,15 @@ static void add_role(struct plan *plan, const cJSON *role)
 static void add_roles(struct plan *plan)
 {
 	const struct setup *setup = &plan->after->setup;
-	const cJSON *roles = json_get(plan->status, "roles"), *role;
+	const struct status_role_list *roles = &plan->status->roles;
 
-	cJSON_ArrayForEach(role, roles)
-	{
+	FOR_EACH (role, *roles) {
 		add_role(plan, role);
-		if (json_is(role, "configured"))
-			add_data(plan, role, role_of(plan, json_string(role, "name", "?")));
+		if (role->configured)
+			add_data(plan, role, role_of(plan, role->name));
 	}
 	for (uint8_t r = 0; r < setup->role_count; r++)
-		if (!json_is(json_named(roles, setup->roles[r].name), "configured")) {
+		if (!status_role_named(roles, setup->roles[r].name)->configured) {
 			add_change(plan, "role", setup->roles[r].name, "added");
 			(void)add_seeding(plan, r);
 		}
@@ -374,12 +368,13 @@ static void add_settings(struct plan *plan, const cJSON *before)
 	cJSON_Delete(after);
 }
 
-static bool is_digest(const cJSON *facts, const char *name, uint64_t digest)
+static bool has_voters(const cJSON *document, uint64_t digest)
 {
+	[[gnu::cleanup(cleanup_facts)]] struct facts *facts = facts_read(document);
 	char text[WORD_BYTES];
 
 	(void)snprintf(text, sizeof text, "%016" PRIx64, digest);
-	return strcmp(json_string(facts, name, text), text) == 0;
+	return strcmp(text_or(facts->voters, text), text) == 0;
 }
 
 static void add_rest(struct plan *plan, const cJSON *facts, bool is_same)
@@ -390,22 +385,21 @@ static void add_rest(struct plan *plan, const cJSON *facts, bool is_same)
 		buffer_add(plan->lines, is_same ? "nothing changes\n"
 		                                : "nothing changes but the order of sections, or a "
 		                                  "secret in the configuration\n");
-	if (!is_digest(facts, "voters", voters_digest(&file)))
+	if (!has_voters(facts, voters_digest(&file)))
 		buffer_add(plan->lines, "voters: the new configuration and the running cluster "
 		                        "have different voters: they change one at a time once "
 		                        "every member has the file, see `failoverd quorum`\n");
 }
 
-/* Fetches a document from the local daemon into *answer, which the caller frees by deleting
- * *found. */
+/* Fetches a document from the local daemon into *answer, which is a part of *found. */
 static enum exit_code ask_self(const struct options *options, const char *document,
-                               const char *self, cJSON **found, const cJSON **answer)
+                               const char *self, struct gathered **found, const cJSON **answer)
 {
 	const struct gather_question question = {"reload", document, self, options->timeout};
 	struct error error;
 	const enum code code = gather_quietly(options->run_dir, &question, found, &error);
 
-	*answer = json_get(json_named(json_get(*found, "members"), self), "document");
+	*answer = gathered_member_named(&(*found)->members, self)->document;
 	/* Report a failed query only in a dry run. During an upgrade the daemon may not know the
 	 * request, and is replaced anyway. */
 	if (code != CODE_OK && options->dry_run)
@@ -424,13 +418,14 @@ static void find_self(struct config *config, const char *self)
 }
 
 static void fill(struct reload_plan *made, const struct options *options,
-                 const struct config *after, const cJSON *status)
+                 const struct config *after, const struct status *status)
 {
 	struct plan plan = {.after = after, .status = status, .lines = &made->changes};
-	cJSON *configs = NULL, *facts = NULL;
+	[[gnu::cleanup(cleanup_gathered)]] struct gathered *configs = nullptr;
+	[[gnu::cleanup(cleanup_gathered)]] struct gathered *facts = nullptr;
 	const cJSON *config = NULL, *fact = NULL;
 
-	plan.self = json_string(status, "self", "?");
+	plan.self = status->self;
 	if (ask_self(options, "config", plan.self, &configs, &config) == EXIT_DONE &&
 	    ask_self(options, "facts", plan.self, &facts, &fact) == EXIT_DONE) {
 		made->is_current = client_local_digest(options->run_dir, options->timeout, 0) ==
@@ -446,22 +441,19 @@ static void fill(struct reload_plan *made, const struct options *options,
 	}
 	for (unsigned r = 0; r <= ROLES_MAX; r++)
 		buffer_clear(&plan.acts[r]);
-	cJSON_Delete(configs);
-	cJSON_Delete(facts);
 }
 
 /* Returns why no new worker could replace the current one, or NULL. */
-static const char *find_obstacle(const cJSON *status)
+static const char *find_obstacle(const struct status *status)
 {
-	const cJSON *self =
-	    json_named(json_get(status, "members"), json_string(status, "self", ""));
+	const struct status_member *self = status_member_named(&status->members, status->self);
 
-	if (json_is(self, "leaving"))
+	if (self->leaving)
 		return "this daemon is shutting down and cannot reload; the configuration is read "
 		       "at its next start";
-	if (cJSON_IsFalse(json_get(json_get(status, "guard"), "watches")))
+	if (status->guard.is_present && !status->guard.watches)
 		return "this daemon has no guard process, so it cannot be reloaded while it runs";
-	if (json_is(self, "disk_fails"))
+	if (self->disk_fails)
 		return "this member cannot write its state file, so a new daemon could not start; "
 		       "repair its disk first";
 	return NULL;
@@ -469,13 +461,13 @@ static const char *find_obstacle(const cJSON *status)
 
 /* Returns whether the next worker would refuse a required watchdog that the current one uses, and
  * so give up every role. The current one may be a version that believes the device more. */
-static bool loses_watchdog(const struct config *after, const cJSON *status, struct error *why)
+static bool loses_watchdog(const struct config *after, const struct status *status,
+                           struct error *why)
 {
-	const cJSON *watchdog = json_get(status, "watchdog");
 	struct span timeout;
 
-	return after->watchdog == USE_REQUIRED && json_string(watchdog, "identity", NULL) != NULL &&
-	       json_string(watchdog, "error", "")[0] == '\0' &&
+	return after->watchdog == USE_REQUIRED && text_is_set(status->watchdog.identity) &&
+	       !text_is_set(status->watchdog.error) &&
 	       watchdog_fit(after->setup.timing, after->watchdog_timeout, &timeout, why) ==
 	           CODE_OK &&
 	       check_watchdog_device(after, timeout, NULL, why) != CODE_OK &&
@@ -486,14 +478,16 @@ enum code reload_plan_make(struct reload_plan *plan, const struct options *optio
                            struct config *after, unsigned objections, struct error *error)
 {
 	const struct control_request request = {.action = "status"};
-	cJSON *status = NULL;
+	cJSON *document = nullptr;
 	const enum code code =
-	    client_query(options->run_dir, options->timeout, &request, &status, error);
+	    client_query(options->run_dir, options->timeout, &request, &document, error);
+	[[gnu::cleanup(cleanup_status)]] struct status *status = status_take(document);
 
 	*plan = (struct reload_plan){0};
-	find_self(after, json_string(status, "self", ""));
+	find_self(after, status->self);
 	if (code == CODE_OK || code == CODE_NOT_FOUND)
-		plan->verdict = judge_edit(options, after, status, objections, &plan->others);
+		plan->verdict = judge_edit(options, after, code == CODE_OK ? status : nullptr,
+		                           objections, &plan->others);
 	if (code != CODE_OK)
 		return code;
 	plan->obstacle = find_obstacle(status);
@@ -501,7 +495,6 @@ enum code reload_plan_make(struct reload_plan *plan, const struct options *optio
 		plan->obstacle = plan->watchdog.text;
 	if (after->setup.self != NO_MEMBER)
 		fill(plan, options, after, status);
-	cJSON_Delete(status);
 	return CODE_OK;
 }
 

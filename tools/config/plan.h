@@ -6,8 +6,6 @@
  */
 #pragma once
 
-#include <cjson/cJSON.h>
-
 #include "config/config.h"
 #include "config/edit.h"
 #include "daemon/base/buffer.h"

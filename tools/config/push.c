@@ -49,14 +49,15 @@ struct push {
 
 /* --- which members get the file */
 
-static void add_target(struct push *push, const struct member_turn *turn, const cJSON *status)
+static void add_target(struct push *push, const struct member_turn *turn,
+                       const struct status *status)
 {
 	struct target *target = &push->targets[push->count++];
-	const cJSON *member = json_named(json_get(status, "members"), turn->name);
+	const struct status_member *member = status_member_named(&status->members, turn->name);
 
 	*target = (struct target){.is_self = turn->is_self,
-	                          .is_known = member != NULL,
-	                          .differs = turn->is_up && json_is(member, "config_differs"),
+	                          .is_known = member->is_present,
+	                          .differs = turn->is_up && member->config_differs,
 	                          .state = turn->is_left_out ? TARGET_LEFT_OUT : TARGET_UNCHANGED};
 	memcpy(target->name, turn->name, sizeof target->name);
 	if (turns_is_listed(push->invited, turn->name))
@@ -73,25 +74,20 @@ static bool has_member(const struct setup *setup, const char *name)
 
 /* Prints a notice for each member that the new file no longer lists. Such a member is skipped, and
  * keeps its old file. */
-static void print_dropped(const struct setup *setup, const cJSON *status)
+static void print_dropped(const struct setup *setup, const struct status *status)
 {
-	const cJSON *member;
-
-	cJSON_ArrayForEach(member, json_get(status, "members"))
-	{
-		const char *name = json_string(member, "name", "");
-
-		if (!has_member(setup, name) && !view_is_passive(member))
+	FOR_EACH (member, status->members) {
+		if (!has_member(setup, member->name) && !view_is_passive(member))
 			(void)printf("%s: not in the new configuration, so it is skipped: stop its "
 			             "daemon when the other members have switched\n",
-			             name);
+			             member->name);
 	}
 }
 
 static enum exit_code find_targets(struct push *push, const struct setup *setup)
 {
 	struct turns turns = {0};
-	cJSON *status = NULL;
+	[[gnu::cleanup(cleanup_status)]] struct status *status = nullptr;
 	enum exit_code result = client_status(push->context.options, &status);
 
 	for (uint8_t i = 0; i < setup->member_count; i++)
@@ -105,7 +101,6 @@ static enum exit_code find_targets(struct push *push, const struct setup *setup)
 		add_target(push, &turns.items[i], status);
 	if (result == EXIT_DONE)
 		print_dropped(setup, status);
-	cJSON_Delete(status);
 	return result;
 }
 
@@ -465,7 +460,7 @@ static enum exit_code commit(struct push *push)
 /* Judges what concerns the whole cluster. Each member judges the rest when it stages the file. */
 static enum exit_code check_roles(const struct push *push, const struct config *config)
 {
-	cJSON *status = NULL;
+	[[gnu::cleanup(cleanup_status)]] struct status *status = nullptr;
 	const enum exit_code result = client_status(push->context.options, &status);
 
 	if (result != EXIT_DONE)
@@ -473,7 +468,6 @@ static enum exit_code check_roles(const struct push *push, const struct config *
 	const struct edit_verdict verdict =
 	    judge_edit(push->context.options, config, status, EDIT_DEADLOCK | EDIT_OUTAGE, NULL);
 
-	cJSON_Delete(status);
 	if (verdict.objection == EDIT_ACCEPTED)
 		return EXIT_DONE;
 	(void)fprintf(stderr, "failoverd: config: %s; nothing was changed on any member\n",

@@ -8,7 +8,6 @@
 #include <string.h>
 
 #include "tools/client/client.h"
-#include "tools/client/document.h"
 #include "tools/config/session.h"
 
 const struct cli_option option_by_hand = {
@@ -27,16 +26,15 @@ bool reach_is_possible(const struct transport *transport)
 enum exit_code reach_open(struct reach *reach, const struct options *options,
                           const struct config *config)
 {
-	cJSON *status = NULL;
+	[[gnu::cleanup(cleanup_status)]] struct status *status = nullptr;
 	enum exit_code result = client_status(options, &status);
 
 	reach->options = options;
-	(void)snprintf(reach->self, sizeof reach->self, "%s", json_string(status, "self", ""));
+	(void)snprintf(reach->self, sizeof reach->self, "%s", status->self);
 	if (result == EXIT_DONE && reach->transport.count == 0 &&
 	    !push_session_open(&reach->session, options, config, status,
 	                       option_is_set(options, &option_by_hand)))
 		result = EXIT_REFUSED;
-	cJSON_Delete(status);
 	return result;
 }
 

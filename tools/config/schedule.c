@@ -11,74 +11,75 @@
 #include "tools/client/document.h"
 #include "tools/client/turns.h"
 
-static bool reports(const cJSON *report, enum unfit unfit)
+static bool reports(const struct status_role_node *report, enum unfit unfit)
 {
-	return json_equals(report, "reason", unfit_word(unfit));
+	return strcmp(report->reason, unfit_word(unfit)) == 0;
 }
 
 /* Returns what keeps the role off the node under any configuration, or NULL. */
-static const char *obstacle_of(const cJSON *member, const cJSON *report)
+static const char *obstacle_of(const struct status_member *member,
+                               const struct status_role_node *report)
 {
 	if (!turns_is_up(member))
-		return json_string(member, "state", "?");
-	if (json_is(member, "paused"))
+		return text_or(member->state_text, "?");
+	if (member->paused)
 		return unfit_word(UNFIT_PAUSED);
 	return reports(report, UNFIT_DISK) ? unfit_word(UNFIT_DISK) : NULL;
 }
 
 /* Returns why the node cannot run the role now, or NULL if it can or if the new file affects the
  * reason. */
-static const char *doubt_of(const cJSON *report)
+static const char *doubt_of(const struct status_role_node *report)
 {
 	if (reports(report, UNFIT_CONSTRAINT) || reports(report, UNFIT_UNLISTED) ||
-	    json_equals(report, "reason", "not-heard-of") ||
-	    json_equals(report, "reason", "config-mismatch"))
+	    strcmp(report->reason, "not-heard-of") == 0 ||
+	    strcmp(report->reason, "config-mismatch") == 0)
 		return NULL;
-	return json_string(report, "reason", NULL);
+	return text_is_set(report->reason) ? report->reason : nullptr;
 }
 
-/* Adds a node to the role's candidates. `member` is NULL if only the new file has the node, and
- * `report` is NULL if only the new file lists the node for the role. */
-static void observe_node(struct candidates *candidates, uint8_t node, const cJSON *member,
-                         const cJSON *report)
+/* Adds a node to the role's candidates. `member` is absent if only the new file has the node, and
+ * `report` is absent if only the new file lists the node for the role. */
+static void observe_node(struct candidates *candidates, uint8_t node,
+                         const struct status_member *member, const struct status_role_node *report)
 {
-	if (member != NULL && obstacle_of(member, report) != NULL)
+	if (member->is_present && obstacle_of(member, report) != NULL)
 		return;
 	candidates->ready |= member_bit(node);
-	candidates->penalties[node] = cJSON_IsNull(json_get(report, "penalty"))
+	candidates->penalties[node] = report->is_present && !report->penalty.is_known
 	                                  ? PENALTY_UNKNOWN
-	                                  : (uint16_t)json_double(report, "penalty");
-	if (member == NULL || doubt_of(report) != NULL || json_double(report, "failures") > 0)
+	                                  : (uint16_t)report->penalty.value;
+	if (!member->is_present || doubt_of(report) != NULL || report->failures > 0)
 		candidates->failed |= member_bit(node);
 }
 
-static void observe_role(struct schedule *s, uint8_t r, const cJSON *status)
+static void observe_role(struct schedule *s, uint8_t r, const struct status *status)
 {
 	const struct setup_role *role = &s->setup->roles[r];
-	const cJSON *seen = json_named(json_get(status, "roles"), role->name);
+	const struct status_role *seen = status_role_named(&status->roles, role->name);
 
 	s->scope |= role_bit(r);
-	s->wanted |= json_equals(seen, "wanted", "stopped") ? 0 : role_bit(r);
+	s->wanted |= seen->wanted == STATUS_ROLE_WANTED_STOPPED ? 0 : role_bit(r);
 	s->nodes[r] = NO_MEMBER;
 	for (uint8_t i = 0; i < role->node_count; i++) {
 		const uint8_t node = role->nodes[i];
 		const char *name = s->setup->members[node].name;
 
-		observe_node(&s->candidates[r], node, json_named(json_get(status, "members"), name),
+		observe_node(&s->candidates[r], node, status_member_named(&status->members, name),
 		             view_node(seen, name));
-		if (json_equals(seen, "owner", name))
+		if (strcmp(seen->owner, name) == 0)
 			s->nodes[r] = node;
 	}
 	if (s->nodes[r] == NO_MEMBER)
 		return;
 	s->stickiness.claimed |= role_bit(r);
-	if (!json_equals(view_node(seen, json_string(seen, "owner", "")), "phase", "down"))
+	if (strcmp(view_node(seen, seen->owner)->phase, "down") != 0)
 		s->stickiness.up |= role_bit(r);
 	s->stickiness.pinned |= view_in_maintenance(seen) ? role_bit(r) : 0;
 }
 
 void reload_schedule_make(struct reload_schedule *out, const struct setup *after,
-                          const cJSON *status)
+                          const struct status *status)
 {
 	struct schedule *s = &out->schedule;
 
@@ -86,30 +87,30 @@ void reload_schedule_make(struct reload_schedule *out, const struct setup *after
 	*s = (struct schedule){.setup = after, .order = out->order};
 	out->status = status;
 	for (uint8_t p = 0; p < after->member_count; p++) {
-		const cJSON *member =
-		    json_named(json_get(status, "members"), after->members[p].name);
+		const struct status_member *member =
+		    status_member_named(&status->members, after->members[p].name);
 
-		s->quarantined |= json_double(member, "quarantine_ms") > 0 ? member_bit(p) : 0;
-		s->paused |= json_is(member, "paused") ? member_bit(p) : 0;
+		s->quarantined |= member->quarantine_ms > 0 ? member_bit(p) : 0;
+		s->paused |= member->paused ? member_bit(p) : 0;
 	}
 	for (uint8_t r = 0; r < after->role_count; r++)
 		observe_role(s, r, status);
 	scheduler_run(s);
-	if (!cJSON_IsObject(json_get(status, "maintenance")))
+	if (!status->maintenance.is_present)
 		scheduler_reunite_all(s);
 }
 
-static const cJSON *role_seen(const struct reload_schedule *made, uint8_t r)
+static const struct status_role *role_seen(const struct reload_schedule *made, uint8_t r)
 {
-	return json_named(json_get(made->status, "roles"), made->schedule.setup->roles[r].name);
+	return status_role_named(&made->status->roles, made->schedule.setup->roles[r].name);
 }
 
 bool reload_schedule_stops(const struct reload_schedule *made, uint8_t r)
 {
 	const struct schedule *s = &made->schedule;
-	const char *owner = json_string(role_seen(made, r), "owner", NULL);
+	const char *owner = role_seen(made, r)->owner;
 
-	if (owner == NULL || (s->wanted & role_bit(r)) == 0)
+	if (!text_is_set(owner) || (s->wanted & role_bit(r)) == 0)
 		return false;
 	/* The role stops if it gets no node, another node, or has a constraint: a follower stops
 	 * while its leader is away, even if the leader then comes to the same node. */
@@ -119,8 +120,7 @@ bool reload_schedule_stops(const struct reload_schedule *made, uint8_t r)
 
 bool reload_schedule_awaits_seed(const struct reload_schedule *made, uint8_t r)
 {
-	return made->schedule.setup->roles[r].copies > 0 &&
-	       !json_is(json_get(role_seen(made, r), "replication"), "seeded");
+	return made->schedule.setup->roles[r].copies > 0 && !role_seen(made, r)->replication.seeded;
 }
 
 uint64_t reload_schedule_unplaced(const struct reload_schedule *made)
@@ -155,7 +155,7 @@ void reload_schedule_explain(const struct reload_schedule *made, uint8_t r, stru
 		    setup->roles[r].name);
 		/* A role that is new in the file may need no seed: the voters keep the in-sync set
 		 * of an earlier role with the same name. */
-		if (!json_is(role_seen(made, r), "configured"))
+		if (!role_seen(made, r)->configured)
 			buffer_add(out, ", unless a role of this name was seeded before");
 		return;
 	}
@@ -165,7 +165,8 @@ void reload_schedule_explain(const struct reload_schedule *made, uint8_t r, stru
 	for (uint8_t i = 0; i < setup->roles[r].node_count; i++) {
 		const uint8_t node = setup->roles[r].nodes[i];
 		const char *name = setup->members[node].name;
-		const cJSON *member = json_named(json_get(made->status, "members"), name);
+		const struct status_member *member =
+		    status_member_named(&made->status->members, name);
 
 		if ((made->schedule.candidates[r].ready & member_bit(node)) == 0)
 			buffer_add(out, "; %s: %s", name,

@@ -5,21 +5,20 @@
  */
 #pragma once
 
-#include <cjson/cJSON.h>
-
 #include "daemon/base/buffer.h"
 #include "proto/policy/scheduler.h"
+#include "tools/status_types.h"
 
 struct reload_schedule {
 	struct schedule schedule; /* points to `order`, so it cannot be copied */
 	uint8_t order[ROLES_MAX];
-	const cJSON *status; /* borrowed */
+	const struct status *status; /* borrowed */
 };
 
 /* Computes on which node each role will run under the setup `after`. The result borrows `after` and
  * `status`. Does not block, and cannot fail. */
 void reload_schedule_make(struct reload_schedule *out, const struct setup *after,
-                          const cJSON *status);
+                          const struct status *status);
 
 /* Returns a bit mask of the roles that no node could start. */
 uint64_t reload_schedule_unplaced(const struct reload_schedule *made);

@@ -232,24 +232,24 @@ static void call_peers(struct push_session *session, bool is_by_hand)
 
 /* --- opening */
 
-static uint8_t count_heard_at(const struct push_session *session, const cJSON *status,
+static uint8_t count_heard_at(const struct push_session *session, const struct status *status,
                               const struct address *address)
 {
 	uint8_t count = 0;
 
 	for (uint8_t i = 0; i < session->count; i++) {
-		const cJSON *member =
-		    json_named(json_get(status, "members"), session->peers[i].name);
+		const struct status_member *member =
+		    status_member_named(&status->members, session->peers[i].name);
 
-		count += json_is(
-		    json_find(json_get(member, "paths"), "here", address_string(address).text),
-		    "heard");
+		FOR_EACH (path, member->paths)
+			if (path->heard && strcmp(path->here, address_string(address).text) == 0)
+				count++;
 	}
 	return count;
 }
 
 /* Returns the network on which most peers are heard, since one network may be down. */
-static uint8_t best_path(const struct push_session *session, const cJSON *status,
+static uint8_t best_path(const struct push_session *session, const struct status *status,
                          const struct config_member *self)
 {
 	uint8_t best = 0;
@@ -376,10 +376,9 @@ static bool listen_and_wait(struct push_session *session, const struct options *
 }
 
 bool push_session_open(struct push_session **session, const struct options *options,
-                       const struct config *config, const cJSON *status, bool is_by_hand)
+                       const struct config *config, const struct status *status, bool is_by_hand)
 {
-	const uint8_t self =
-	    setup_member_of(&config->setup, name_id(json_string(status, "self", "")));
+	const uint8_t self = setup_member_of(&config->setup, name_id(status->self));
 	struct push_session *made = self != NO_MEMBER ? calloc(1, sizeof *made) : NULL;
 
 	if (made == NULL || sodium_init() < 0 || uv_loop_init(&made->loop) != 0) {

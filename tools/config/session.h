@@ -13,11 +13,10 @@
  */
 #pragma once
 
-#include <cjson/cJSON.h>
-
 #include "config/config.h"
 #include "daemon/main/options.h"
 #include "tools/client/transport.h"
+#include "tools/status_types.h"
 
 struct push_session;
 
@@ -26,7 +25,7 @@ struct push_session;
  * until all have connected, at most for --timeout if given, otherwise for JOIN_MINUTES. On failure,
  * prints a message and returns false. Call push_session_close afterwards, even on failure. */
 bool push_session_open(struct push_session **session, const struct options *options,
-                       const struct config *config, const cJSON *status, bool is_by_hand);
+                       const struct config *config, const struct status *status, bool is_by_hand);
 
 /* Makes the member run `failoverd WORDS`, and waits; `words` is NULL-terminated. Returns the exit
  * code, 128 + N after signal N, or -1 if the step could not start or timed out. */

@@ -13,11 +13,11 @@
 #include "config/text.h"
 #include "daemon/io/file.h"
 #include "daemon/io/wait.h"
-#include "tools/client/document.h"
 #include "tools/client/gather.h"
 #include "tools/client/transport.h"
 #include "tools/client/turns.h"
 #include "tools/config/member.h"
+#include "tools/facts_types.h"
 
 enum { ASK_AGAIN_MS = 200, FIXED_WORDS = 6, MORE_WORDS = 7 };
 
@@ -163,15 +163,15 @@ bool target_uses(const struct target_context *context, const struct target *targ
 	const struct gather_question question = {"config", "facts", target->name,
 	                                         context->options->timeout};
 	char text[DIGEST_TEXT_BYTES];
-	cJSON *found = NULL;
+	[[gnu::cleanup(cleanup_gathered)]] struct gathered *found = nullptr;
 
 	(void)snprintf(text, sizeof text, "%016" PRIx64, digest);
 	if (gather(context->options, &question, &found) != EXIT_DONE)
 		return false;
-	const cJSON *member = json_named(json_get(found, "members"), target->name);
-	const bool is_used = json_equals(json_get(member, "document"), "config", text);
-	cJSON_Delete(found);
-	return is_used;
+	[[gnu::cleanup(cleanup_facts)]] struct facts *facts =
+	    facts_read(gathered_member_named(&found->members, target->name)->document);
+
+	return strcmp(facts->config, text) == 0;
 }
 
 /* Waits until the member reports the new configuration over the cluster network, which also proves

@@ -4,7 +4,6 @@
  */
 #pragma once
 
-#include <cjson/cJSON.h>
 #include <stdint.h>
 
 #include "daemon/main/options.h"

@@ -48,39 +48,30 @@ struct wait {
 	const struct options *options;
 	const char *caller;
 	const struct config *config;
-	cJSON *status; /* owned */
+	struct status *status; /* owned */
 };
 
-static bool is_in_state(const cJSON *member, const char *state)
+static bool is_peer(const struct status_member *member)
 {
-	return json_equals(member, "state", state);
-}
-
-static bool is_peer(const cJSON *member)
-{
-	return !is_in_state(member, "self") && !view_is_passive(member);
+	return member->state != STATUS_MEMBER_STATE_SELF && !view_is_passive(member);
 }
 
 /* Returns whether this member has a quorum and may vote. A member without state gives no vote
  * before it has heard enough of the others. */
-static bool has_quorum(const cJSON *status)
+static bool has_quorum(const struct status *status)
 {
-	return json_is(json_get(status, "quorum"), "seen") && !json_is(status, "relearning");
+	return status->quorum.seen && !status->relearning;
 }
 
-static bool is_open(const cJSON *member, const cJSON *path)
+static bool is_open(const struct status_member *member, const struct status_member_path *path)
 {
-	return is_in_state(member, "up") && json_is(path, "heard");
+	return member->state == STATUS_MEMBER_STATE_UP && path->heard;
 }
 
-static bool hears_all(const cJSON *status)
+static bool hears_all(const struct status *status)
 {
-	const cJSON *member, *path;
-
-	cJSON_ArrayForEach(member, json_get(status, "members"))
-	{
-		cJSON_ArrayForEach(path, json_get(member, "paths"))
-		{
+	FOR_EACH (member, status->members) {
+		FOR_EACH (path, member->paths) {
 			if (is_peer(member) && !is_open(member, path))
 				return false;
 		}
@@ -89,15 +80,13 @@ static bool hears_all(const cJSON *status)
 }
 
 /* Returns whether any answering member, this one included, has two-way contact with `name`. */
-static bool is_up_anywhere(const cJSON *answers, const char *name)
+static bool is_up_anywhere(const struct gathered *answers, const char *name)
 {
-	const cJSON *answer;
+	FOR_EACH (answer, answers->members) {
+		[[gnu::cleanup(cleanup_status)]] struct status *status =
+		    status_read(answer->document);
 
-	cJSON_ArrayForEach(answer, json_get(answers, "members"))
-	{
-		const cJSON *members = json_get(json_get(answer, "document"), "members");
-
-		if (is_in_state(json_named(members, name), "up"))
+		if (status_member_named(&status->members, name)->state == STATUS_MEMBER_STATE_UP)
 			return true;
 	}
 	return false;
@@ -125,28 +114,26 @@ static void print_closed(const struct wait *wait, struct end from, struct end to
 	              from.address, to.name, to.address);
 }
 
-static void print_member(const struct wait *wait, const cJSON *member, const cJSON *answers)
+static void print_member(const struct wait *wait, const struct status_member *member,
+                         const struct gathered *answers)
 {
-	const char *name = json_string(member, "name", "?");
-	const cJSON *path;
+	const char *name = member->name;
 
-	if (is_in_state(member, "never-heard") &&
-	    cJSON_GetArraySize(json_get(member, "refused")) > 0) {
+	if (member->state == STATUS_MEMBER_STATE_NEVER_HEARD &&
+	    cJSON_GetArraySize(member->refused) > 0) {
 		(void)fprintf(stderr,
 		              "failoverd: %s: datagrams from member %s arrive, but are refused: "
 		              "see `failoverd status %s`\n",
 		              wait->caller, name, name);
 		return;
 	}
-	cJSON_ArrayForEach(path, json_get(member, "paths"))
-	{
-		const struct end here = {json_string(wait->status, "self", "?"),
-		                         json_string(path, "here", "?")};
-		const struct end there = {name, json_string(path, "there", "?")};
+	FOR_EACH (path, member->paths) {
+		const struct end here = {wait->status->self, text_or(path->here, "?")};
+		const struct end there = {name, text_or(path->there, "?")};
 
-		if (!json_is(path, "heard"))
+		if (!path->heard)
 			print_closed(wait, there, here,
-			             is_in_state(member, "one-way") ||
+			             member->state == STATUS_MEMBER_STATE_ONE_WAY ||
 			                 is_up_anywhere(answers, name));
 		else if (!is_open(member, path))
 			print_closed(wait, here, there, true);
@@ -156,22 +143,19 @@ static void print_member(const struct wait *wait, const cJSON *member, const cJS
 static void print_unheard(const struct wait *wait)
 {
 	const struct gather_question question = {wait->caller, "status", NULL, span_ms(ANSWER_MS)};
-	cJSON *answers = NULL;
-	const cJSON *member;
+	[[gnu::cleanup(cleanup_gathered)]] struct gathered *answers = nullptr;
 	struct error error;
 
 	(void)gather_quietly(wait->options->run_dir, &question, &answers, &error);
-	cJSON_ArrayForEach(member, json_get(wait->status, "members"))
-	{
+	FOR_EACH (member, wait->status->members) {
 		if (is_peer(member))
 			print_member(wait, member, answers);
 	}
-	cJSON_Delete(answers);
 }
 
-static bool is_complete(const cJSON *status)
+static bool is_complete(const struct status *status)
 {
-	return status_is_settled(status) && !json_is(status, "degraded") && hears_all(status);
+	return status_is_settled(status) && !status->degraded && hears_all(status);
 }
 
 /* Polls the status until the cluster is complete or time runs out, and leaves the last status in
@@ -185,7 +169,7 @@ static enum exit_code poll_status(struct wait *wait)
 	    instant_plus(began, options->has_timeout ? options->timeout : span_ms(LIMIT_MS));
 
 	for (;;) {
-		cJSON_Delete(wait->status);
+		decode_free(wait->status);
 		const enum exit_code result = client_status(options, &wait->status);
 		const struct instant now = platform_now();
 
@@ -205,20 +189,17 @@ static enum exit_code poll_status(struct wait *wait)
 
 static enum exit_code print_health(const struct wait *wait)
 {
-	const bool is_healthy = json_is(wait->status, "healthy");
-	const cJSON *reason;
+	const bool is_healthy = wait->status->healthy;
+	const struct text_list *reasons =
+	    is_healthy ? &wait->status->risks : &wait->status->problems;
 
-	if (is_healthy && !json_is(wait->status, "degraded")) {
+	if (is_healthy && !wait->status->degraded) {
 		(void)puts("The cluster is healthy; `failoverd status` shows it");
 		return EXIT_DONE;
 	}
 	(void)fflush(stdout);
-	cJSON_ArrayForEach(reason, json_get(wait->status, is_healthy ? "risks" : "problems"))
-	{
-		if (cJSON_IsString(reason))
-			(void)fprintf(stderr, "failoverd: %s: %s\n", wait->caller,
-			              reason->valuestring);
-	}
+	for (size_t i = 0; i < reasons->count; i++)
+		(void)fprintf(stderr, "failoverd: %s: %s\n", wait->caller, reasons->at[i]);
 	(void)fprintf(stderr, "failoverd: %s: the cluster is %s: see `failoverd status`\n",
 	              wait->caller, is_healthy ? "degraded" : "not healthy yet");
 	return is_healthy ? EXIT_DONE : EXIT_UNHEALTHY;
@@ -226,9 +207,8 @@ static enum exit_code print_health(const struct wait *wait)
 
 static enum exit_code print_result(const struct wait *wait)
 {
-	const cJSON *quorum = json_get(wait->status, "quorum");
-	const double heard = json_double(quorum, "voters_heard");
-	const double total = json_double(quorum, "voters_total");
+	const double heard = wait->status->quorum.voters_heard;
+	const double total = wait->status->quorum.voters_total;
 
 	if (!hears_all(wait->status))
 		print_unheard(wait);
@@ -237,7 +217,7 @@ static enum exit_code print_result(const struct wait *wait)
 		return print_health(wait);
 	}
 	(void)fprintf(stderr, "failoverd: %s: no quorum yet: ", wait->caller);
-	if (json_string(json_get(wait->status, "generation"), "cluster_id", NULL) == NULL)
+	if (!text_is_set(wait->status->generation.cluster_id))
 		(void)fputs("this host has not been admitted to the cluster, and a new cluster "
 		            "begins only when all its members reach each other",
 		            stderr);
@@ -266,7 +246,7 @@ static enum exit_code await_cluster(const struct options *options, const char *c
 	}
 	if (result == EXIT_DONE)
 		result = print_result(&wait);
-	cJSON_Delete(wait.status);
+	decode_free(wait.status);
 	host_close(host);
 	return result;
 }

@@ -68,17 +68,14 @@ static bool lists(const cJSON *document, const char *key)
  * its configuration. A witness of many clusters confirms that, but answers no queries. */
 static enum exit_code list_unknown(const struct options *options, char out[NAMES_BYTES])
 {
-	cJSON *status = NULL;
-	const cJSON *member;
+	[[gnu::cleanup(cleanup_status)]] struct status *status = nullptr;
 	const enum exit_code result = client_status(options, &status);
-	(void)snprintf(out, NAMES_BYTES, "%s", json_string(status, "self", ""));
-	cJSON_ArrayForEach(member, json_get(status, "members"))
-	{
-		const bool is_same = turns_is_up(member) && !json_is(member, "config_differs");
+	(void)snprintf(out, NAMES_BYTES, "%s", status->self);
+	FOR_EACH (member, status->members) {
+		const bool is_same = turns_is_up(member) && !member->config_differs;
 		if (!is_same && !view_is_passive(member))
-			text_append(out, NAMES_BYTES, ",%s", json_string(member, "name", "?"));
+			text_append(out, NAMES_BYTES, ",%s", member->name);
 	}
-	cJSON_Delete(status);
 	return result;
 }
 
@@ -88,20 +85,18 @@ static enum exit_code ask_all(const struct options *options, const char *key, bo
 {
 	char names[NAMES_BYTES];
 	const struct gather_question question = {"key", "config", names, options->timeout};
-	cJSON *found = NULL;
-	const cJSON *member;
+	[[gnu::cleanup(cleanup_gathered)]] struct gathered *found = nullptr;
 	enum exit_code result = list_unknown(options, names);
 	if (result == EXIT_DONE)
 		result = gather(options, &question, &found);
 	if (result != EXIT_DONE)
 		return result;
-	cJSON_ArrayForEach(member, json_get(found, "members"))
-	{
-		const char *name = json_string(member, "name", "?");
-		if (!json_is(member, "ok"))
+	FOR_EACH (member, found->members) {
+		const char *name = member->name;
+		if (!member->ok)
 			(void)fprintf(stderr, "failoverd: key: %s: %s\n", name,
-			              json_string(member, "error", "no answer"));
-		else if (lists(json_get(member, "document"), key) != is_wanted)
+			              text_or(member->error, "no answer"));
+		else if (lists(member->document, key) != is_wanted)
 			(void)fprintf(stderr,
 			              "failoverd: key: member %s %s: send it the configuration, "
 			              "and repeat this command\n",
@@ -112,7 +107,6 @@ static enum exit_code ask_all(const struct options *options, const char *key, bo
 			continue;
 		result = EXIT_REFUSED;
 	}
-	cJSON_Delete(found);
 	return result;
 }
 

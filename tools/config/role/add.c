@@ -34,6 +34,7 @@
 #include "tools/config/role/node.h"
 #include "tools/config/role/sections.h"
 #include "tools/config/role/survey.h"
+#include "tools/role_survey_types.h"
 
 static const struct cli_option name_option = {
     .name = "--role-name",
@@ -68,8 +69,9 @@ struct addition {
 	struct new_role role;
 	struct version base, after;
 	struct buffer sections;
-	struct turns members;           /* the members that get the file */
-	cJSON *surveys[MEMBERS_MAX];    /* owned; in the order of `members` */
+	struct turns members; /* the members that get the file */
+	struct role_survey
+	    *surveys[MEMBERS_MAX];      /* owned; in the order of `members`; absent if not asked */
 	cJSON *report, *errors, *nodes; /* the owned --json document, and two arrays in it */
 	bool may_have_switched;         /* a member may have used the new file */
 	bool is_changed;                /* something has changed, or would have in a dry run */
@@ -105,7 +107,8 @@ static struct role_node *node_named(struct addition *addition, const char *name)
 /* Returns whether an interrupted command has already brought the new file to this member. */
 static bool is_ahead(const struct addition *addition, unsigned index)
 {
-	return json_equals(addition->surveys[index], "file", addition->after.digest);
+	return addition->surveys[index]->is_present &&
+	       strcmp(addition->surveys[index]->file, addition->after.digest) == 0;
 }
 
 static bool is_resumed(const struct addition *addition)
@@ -122,7 +125,7 @@ static bool has_run(const struct addition *addition, const char *member)
 {
 	for (unsigned i = 0; i < addition->members.count; i++)
 		if ((member == NULL || strcmp(addition->members.items[i].name, member) == 0) &&
-		    !is_ahead(addition, i) && json_is(addition->surveys[i], "runs"))
+		    !is_ahead(addition, i) && addition->surveys[i]->runs)
 			return true;
 	return false;
 }
@@ -157,9 +160,11 @@ static cJSON *write_question(struct addition *addition, const char *member)
 }
 
 /* Returns the answer in a step's output, which is changed, or NULL with the reason in *why. */
-static cJSON *read_answer(const cJSON *question, const struct config_member *member, char *output,
+static cJSON *read_answer(const cJSON *asked, const struct config_member *member, char *output,
                           const char **why)
 {
+	[[gnu::cleanup(cleanup_role_question)]] struct role_question *question =
+	    role_question_read(asked);
 	char *line = strstr(output, ANSWER_STEP);
 
 	if (line == NULL)
@@ -242,7 +247,7 @@ static void forget_settings(struct addition *addition)
 
 /* Lists the members and checks that they are up. A member that is left out gets the file later, but
  * a node of the role must be surveyed now. */
-static bool find_members(struct addition *addition, const cJSON *status)
+static bool find_members(struct addition *addition, const struct status *status)
 {
 	const struct setup *setup = &addition->host->config.setup;
 	struct turns *members = &addition->members;
@@ -274,17 +279,16 @@ static bool find_members(struct addition *addition, const cJSON *status)
 
 /* Checks that the cluster could start the new role: quorum, no maintenance, and a node that is not
  * drained. The service is stopped before the role exists, so this must be known first. */
-static bool can_start_role(struct addition *addition, const cJSON *status)
+static bool can_start_role(struct addition *addition, const struct status *status)
 {
-	if (!json_is(json_get(status, "quorum"), "seen"))
+	if (!status->quorum.seen)
 		return fail(addition, "the cluster has no quorum, so no node could start the role: "
 		                      "see `failoverd status`");
-	if (cJSON_IsObject(json_get(status, "maintenance")))
+	if (status->maintenance.is_present)
 		return fail(addition, "the cluster is in maintenance, so no node would start the "
 		                      "role: end the maintenance first");
 	for (uint8_t i = 0; i < addition->role.node_count; i++)
-		if (!json_is(json_named(json_get(status, "members"), addition->role.nodes[i].name),
-		             "paused"))
+		if (!status_member_named(&status->members, addition->role.nodes[i].name)->paused)
 			return true;
 	return fail(addition, "every node of the role is drained, so none would start it: run "
 	                      "`failoverd resume` for one");
@@ -292,20 +296,20 @@ static bool can_start_role(struct addition *addition, const cJSON *status)
 
 /* Takes a node's survey answer. It comes from another host, so each value is validated like
  * operator input. */
-static bool take_node(struct addition *addition, struct role_node *node, const cJSON *survey)
+static bool take_node(struct addition *addition, struct role_node *node,
+                      const struct role_survey *survey)
 {
 	struct new_role *role = &addition->role;
-	const double prefix = json_double(survey, "prefix");
+	const double prefix = survey->prefix.value;
 	struct error error;
 
 	if (!(prefix >= 1 && prefix <= 8 * ADDRESS_BYTES))
 		return fail(
 		    addition, "%s: %s", node->name,
-		    json_string(survey, "taken",
-		                "this node reports no network that contains the role's address"));
-	if (new_role_read_unit(json_string(survey, "unit", ""), node->unit, &error) != CODE_OK ||
-	    value_interface(json_string(survey, "interface", ""), node->interface, &error) !=
-	        CODE_OK)
+		    text_or(survey->taken,
+		            "this node reports no network that contains the role's address"));
+	if (new_role_read_unit(survey->unit, node->unit, &error) != CODE_OK ||
+	    value_interface(survey->interface, node->interface, &error) != CODE_OK)
 		return fail(addition, "%s: %s", node->name, error.text);
 	if (role->prefix != 0 && role->prefix != (uint8_t)prefix)
 		return fail(addition,
@@ -325,18 +329,17 @@ static bool survey_all(struct addition *addition)
 	for (unsigned i = 0; i < addition->members.count; i++) {
 		const char *name = addition->members.items[i].name;
 		struct role_node *node = node_named(addition, name);
-		const cJSON *problem;
 
 		if (addition->members.items[i].is_left_out)
 			continue;
-		const cJSON *survey = addition->surveys[i] =
-		    ask(addition, name, "survey", "cannot be queried");
-		bool is_good = survey != NULL;
-		cJSON_ArrayForEach(problem, json_get(survey, "problems"))
-		{
-			is_good = fail(addition, "%s: %s", name,
-			               cJSON_IsString(problem) ? problem->valuestring : "?");
-		}
+		cJSON *answer = ask(addition, name, "survey", "cannot be queried");
+
+		decode_free(addition->surveys[i]);
+		const struct role_survey *survey = addition->surveys[i] = role_survey_take(answer);
+		bool is_good = survey->is_present;
+
+		for (size_t k = 0; k < survey->problems.count; k++)
+			is_good = fail(addition, "%s: %s", name, survey->problems.at[k]);
 		is_fit &= is_good && (node == NULL || take_node(addition, node, survey));
 	}
 	return is_fit;
@@ -350,19 +353,18 @@ static bool check_files_and_address(struct addition *addition)
 
 	for (unsigned i = 0; i < addition->members.count; i++) {
 		const char *name = addition->members.items[i].name;
-		const cJSON *survey = addition->surveys[i];
+		const struct role_survey *survey = addition->surveys[i];
 
-		if (survey == NULL || is_ahead(addition, i))
+		if (!survey->is_present || is_ahead(addition, i))
 			continue;
-		if (!json_equals(survey, "file", addition->base.digest) ||
-		    !json_is(survey, "is_in_use"))
+		if (strcmp(survey->file, addition->base.digest) != 0 || !survey->is_in_use)
 			is_fit = fail(addition,
 			              "%s: its configuration file differs from that of this host, "
 			              "or is not in use: run `failoverd config push` on the host "
 			              "with the right file first",
 			              name);
-		if (!is_resumed(addition) && json_string(survey, "taken", NULL) != NULL)
-			is_fit = fail(addition, "%s: %s", name, json_string(survey, "taken", ""));
+		if (!is_resumed(addition) && text_is_set(survey->taken))
+			is_fit = fail(addition, "%s: %s", name, survey->taken);
 	}
 	return is_fit;
 }
@@ -394,7 +396,7 @@ static void show(struct addition *addition, char *unfixed, size_t size)
 	for (unsigned i = 0; i < addition->members.count; i++) {
 		const struct role_node *node =
 		    node_named(addition, addition->members.items[i].name);
-		const cJSON *survey = is_ahead(addition, i) ? NULL : addition->surveys[i], *change;
+		const struct role_survey *survey = addition->surveys[i];
 
 		if (node == NULL)
 			continue;
@@ -402,11 +404,12 @@ static void show(struct addition *addition, char *unfixed, size_t size)
 		json_text(entry, "name", node->name, true);
 		json_text(entry, "interface", node->interface, true);
 		cJSON *changes = cJSON_AddArrayToObject(entry, "changes");
-		if (json_is(survey, "needs_fix"))
+		if (is_ahead(addition, i))
+			continue;
+		if (survey->needs_fix)
 			text_append_item(unfixed, size, ",", node->name);
-		cJSON_ArrayForEach(change, json_get(survey, "changes"))
-		{
-			const char *text = cJSON_IsString(change) ? change->valuestring : "?";
+		for (size_t k = 0; k < survey->changes.count; k++) {
+			const char *text = survey->changes.at[k];
 
 			(void)printf("%s    %s: %s\n", heading, node->name, text);
 			json_sentence(changes, "%s", text);
@@ -588,16 +591,14 @@ static enum exit_code await_role(struct addition *addition)
 
 /* Handles a role that already exists, and removes the saved settings that a command interrupted at
  * its very end has left behind. */
-static enum exit_code confirm_existing(struct addition *addition, const cJSON *status)
+static enum exit_code confirm_existing(struct addition *addition, const struct status *status)
 {
 	const struct options *options = addition->options;
-	const cJSON *member;
 
-	cJSON_ArrayForEach(member, json_get(status, "members"))
-	{
-		const char *name = json_string(member, "name", "?");
+	FOR_EACH (member, status->members) {
+		const char *name = member->name;
 
-		if (!turns_is_up(member) || !json_is(member, "config_differs") ||
+		if (!turns_is_up(member) || !member->config_differs ||
 		    turns_is_listed(options->without, name))
 			continue;
 		(void)fail(addition,
@@ -626,7 +627,7 @@ static bool exists(const struct addition *addition)
 	                       option_is_set(addition->options, &nodes_option));
 }
 
-static enum exit_code decide(struct addition *addition, const cJSON *status)
+static enum exit_code decide(struct addition *addition, const struct status *status)
 {
 	const struct options *options = addition->options;
 	const uint64_t in_use = client_local_digest(options->run_dir, options->timeout, 0);
@@ -665,7 +666,7 @@ static enum exit_code run(struct addition *addition)
 	                                 option_text(options, &dns_key_option)};
 	struct options quiet = *options;
 	struct error error;
-	cJSON *status = NULL;
+	[[gnu::cleanup(cleanup_status)]] struct status *status = nullptr;
 
 	quiet.only_errors = true;
 	if (new_role_read(&addition->role, &words, &error) != CODE_OK)
@@ -688,7 +689,6 @@ static enum exit_code run(struct addition *addition)
 	             ? decide(addition, status)
 	             : refuse(addition, result,
 	                      "cannot query the daemon on this host, so no role was added");
-	cJSON_Delete(status);
 	return result;
 }
 
@@ -722,6 +722,8 @@ static enum exit_code run_add_role(const struct options *options)
 	addition->reach.transport =
 	    (struct transport){"config", options->operands + FIRST_COMMAND_WORD,
 	                       options->operand_count - FIRST_COMMAND_WORD};
+	for (unsigned i = 0; i < MEMBERS_MAX; i++)
+		addition->surveys[i] = role_survey_read(nullptr);
 	addition->report = cJSON_CreateObject();
 	addition->nodes = cJSON_AddArrayToObject(addition->report, "nodes");
 	addition->errors = cJSON_AddArrayToObject(addition->report, "errors");
@@ -732,7 +734,7 @@ static enum exit_code run_add_role(const struct options *options)
 	if (out != NULL)
 		print_report(addition, result, out);
 	for (unsigned i = 0; i < MEMBERS_MAX; i++)
-		cJSON_Delete(addition->surveys[i]);
+		decode_free(addition->surveys[i]);
 	cJSON_Delete(addition->report);
 	buffer_clear(&addition->sections);
 	host_close(addition->host);

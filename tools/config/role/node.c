@@ -30,7 +30,8 @@ enum { QUESTION_BYTES = 4096, SAVED_MAX = 64, POLL_MS = 200, PRIVATE = 0600 };
 struct step {
 	const struct options *options;
 	const char *role;
-	const cJSON *ran; /* whether undo starts the service; if NULL, the saved settings decide */
+	/* whether undo starts the service; if that is unknown, the saved settings decide */
+	struct optional_bool ran;
 	char unit[CONFIG_UNIT_BYTES];
 	char path[FILE_PATH_BYTES]; /* the file with the saved settings */
 	size_t count;
@@ -157,18 +158,14 @@ static enum code stop(struct step *step)
  * that role would stop the service again. */
 static bool is_released(const struct step *step)
 {
-	cJSON *status = NULL;
+	[[gnu::cleanup(cleanup_status)]] struct status *status = nullptr;
 
 	if (client_status(step->options, &status) != EXIT_DONE)
 		return true;
-	const cJSON *role = json_named(json_get(status, "roles"), step->role);
-	const cJSON *own = view_node(role, json_string(status, "self", ""));
-	const bool is_busy =
-	    !json_is(role, "configured") &&
-	    (json_equals(own, "phase", "starting") || json_equals(own, "phase", "up") ||
-	     json_equals(own, "phase", "stopping"));
-	cJSON_Delete(status);
-	return !is_busy;
+	const struct status_role *role = status_role_named(&status->roles, step->role);
+	const struct status_role_node *own = view_node(role, status->self);
+
+	return role->configured || !own->is_present || strcmp(own->phase, "down") == 0;
 }
 
 /* Succeeds when the daemon of this node neither runs the service nor would start it. */
@@ -204,9 +201,9 @@ static enum code undo(struct step *step)
 	for (size_t i = 0; i < length / sizeof *step->saved; i++) {
 		struct service_saved *saved = &step->saved[i];
 
-		if (step->ran != NULL && strncasecmp(saved->name, service_title(step->unit).text,
-		                                     sizeof saved->name) == 0)
-			saved->runs = cJSON_IsTrue(step->ran);
+		if (step->ran.is_known && strncasecmp(saved->name, service_title(step->unit).text,
+		                                      sizeof saved->name) == 0)
+			saved->runs = step->ran.value;
 		if (services_restore(saved, &step->error) != CODE_OK)
 			code = step->error.code;
 	}
@@ -239,18 +236,18 @@ void role_step_address(cJSON *question, const struct config_member *member)
 
 /* Returns the bytes that are signed. They are a hash with its own purpose, so that no question can
  * obtain the signature of a statement of the protocol. */
-static struct symmetric_key digest_answer(const cJSON *question, const char *answer)
+static struct symmetric_key digest_answer(const struct role_question *question, const char *answer)
 {
 	static const char purpose[] = "failoverd role-step";
-	const char *nonce = json_string(question, "nonce", "");
+	const char *nonce = question->nonce;
 	const struct symmetric_key key =
 	    auth_hash((const uint8_t[AUTH_KEY_BYTES]){0}, purpose, nonce, strlen(nonce));
 
 	return auth_hash(key.bytes, purpose, answer, strlen(answer));
 }
 
-bool role_step_is_signed(const cJSON *question, const char *answer, const char *signature,
-                         const struct config_member *member)
+bool role_step_is_signed(const struct role_question *question, const char *answer,
+                         const char *signature, const struct config_member *member)
 {
 	const struct symmetric_key digest = digest_answer(question, answer);
 	uint8_t bytes[AUTH_SIGNATURE_BYTES];
@@ -266,7 +263,8 @@ bool role_step_is_signed(const cJSON *question, const char *answer, const char *
 	return false;
 }
 
-static void print_signed(const cJSON *question, const char *answer, const struct host *host)
+static void print_signed(const struct role_question *question, const char *answer,
+                         const struct host *host)
 {
 	const struct symmetric_key digest = digest_answer(question, answer);
 	uint8_t bytes[AUTH_SIGNATURE_BYTES];
@@ -279,12 +277,12 @@ static void print_signed(const cJSON *question, const char *answer, const struct
 
 /* Prints a message and returns false if the question is meant for another member. The questions of
  * 0.10.0 name no keys. */
-static bool is_addressed(const cJSON *question, const struct host *host)
+static bool is_addressed(const struct role_question *question, const struct host *host)
 {
 	char key[KEY_TEXT_BYTES], name[UV_MAXHOSTNAMESIZE] = "";
 
 	key_format(&host->public, key);
-	if (json_get(question, "keys") == NULL || json_lists(json_get(question, "keys"), key))
+	if (question->keys.count == 0 || text_list_has(&question->keys, key))
 		return true;
 	(void)uv_os_gethostname(name, &(size_t){sizeof name});
 	(void)fprintf(stderr,
@@ -302,13 +300,12 @@ static const struct action {
 } actions[] = {{"survey", NULL},   {"fix", fix},   {"stop", stop},
                {"disown", disown}, {"undo", undo}, {"keep", keep}};
 
-static enum code prepare(struct step *step, const cJSON *question)
+static enum code prepare(struct step *step, const struct role_question *question)
 {
-	const enum code code =
-	    new_role_read_unit(json_string(question, "unit", ""), step->unit, &step->error);
+	const enum code code = new_role_read_unit(question->unit, step->unit, &step->error);
 
-	step->role = json_string(question, "role", "");
-	step->ran = json_get(question, "ran");
+	step->role = question->role;
+	step->ran = question->ran;
 	return code == CODE_OK
 	           ? name_file(step->path, step->options->config, step->unit, &step->error)
 	           : code;
@@ -316,7 +313,7 @@ static enum code prepare(struct step *step, const cJSON *question)
 
 /* Runs the step and returns its answer. On failure, prints a message and returns NULL. */
 static cJSON *run_action(const struct options *options, const struct action *action,
-                         const cJSON *question)
+                         const struct role_question *question)
 {
 	if (action->run == NULL)
 		return survey_member(options, question);
@@ -349,8 +346,9 @@ static enum exit_code run_role_step(const struct options *options)
 	if (file_read_input(input, sizeof input, &length, &error) != CODE_OK)
 		return command_fail(options, "%s", error.text);
 	(void)platform_outlive_readers(true); /* the step must finish if the login breaks */
-	cJSON *question = cJSON_ParseWithLength((const char *)input, length);
-	if (question == NULL)
+	[[gnu::cleanup(cleanup_role_question)]] struct role_question *question =
+	    role_question_take(cJSON_ParseWithLength((const char *)input, length));
+	if (!question->is_present)
 		return command_fail(options, "the request from `config add-role` did not arrive on "
 		                             "standard input, or is not JSON");
 	struct host *host = NULL;
@@ -365,7 +363,6 @@ static enum exit_code run_role_step(const struct options *options)
 	host_close(host);
 	cJSON_free(text);
 	cJSON_Delete(answer);
-	cJSON_Delete(question);
 	return result;
 }
 

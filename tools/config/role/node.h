@@ -21,6 +21,7 @@
 #include <cjson/cJSON.h>
 
 #include "config/config.h"
+#include "tools/role_question_types.h"
 
 /* A successful step prints this prefix and a JSON object on one line, and its signature on the
  * next. Output of the remote login may precede them. */
@@ -31,8 +32,8 @@
 void role_step_address(cJSON *question, const struct config_member *member);
 /* Returns whether the member has signed `answer` for this question. `signature` is the text after
  * ANSWER_SIGNATURE. */
-bool role_step_is_signed(const cJSON *question, const char *answer, const char *signature,
-                         const struct config_member *member);
+bool role_step_is_signed(const struct role_question *question, const char *answer,
+                         const char *signature, const struct config_member *member);
 
 /* Whether this host has saved settings of the service beside the configuration file `config`, which
  * means that a command has not finished. Blocks while it asks the service manager. */

@@ -261,11 +261,11 @@ static void inspect_name_servers(struct survey *survey, const char *record, cons
 	              record, error.text);
 }
 
-cJSON *survey_member(const struct options *options, const cJSON *question)
+cJSON *survey_member(const struct options *options, const struct role_question *question)
 {
 	struct survey survey = {.answer = cJSON_CreateObject()};
-	const char *name = json_string(question, "dns_name", "");
-	const char *servers = json_string(question, "dns_server", "");
+	const char *name = question->dns_name;
+	const char *servers = question->dns_server;
 	struct address address;
 	struct found_service found;
 
@@ -273,13 +273,11 @@ cJSON *survey_member(const struct options *options, const cJSON *question)
 	survey.changes = cJSON_AddArrayToObject(survey.answer, "changes");
 	inspect_file(&survey, options);
 	json_bool(survey.answer, "runs",
-	          survey_service(json_string(question, "unit", ""), &found, &(struct error){0}) ==
-	                  CODE_OK &&
+	          survey_service(question->unit, &found, &(struct error){0}) == CODE_OK &&
 	              found.runs);
-	if (!json_is(question, "is_node") ||
-	    !address_read(json_string(question, "address", ""), &address))
+	if (!question->is_node || !address_read(question->address, &address))
 		return survey.answer;
-	inspect_service(&survey, json_string(question, "unit", ""));
+	inspect_service(&survey, question->unit);
 	inspect_address(&survey, &address);
 	if (name[0] != '\0')
 		inspect_name(&survey, name, &address, servers[0] != '\0');

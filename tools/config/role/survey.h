@@ -9,6 +9,7 @@
 
 #include "config/config.h"
 #include "daemon/main/options.h"
+#include "tools/role_question_types.h"
 
 /*
  * Surveys this member for a new role. The question has "is_node", "unit", "address", "dns_name"
@@ -29,7 +30,7 @@
  *
  * Blocks for some seconds. Threads may remain, so the process has to exit afterwards.
  */
-cJSON *survey_member(const struct options *options, const cJSON *question);
+cJSON *survey_member(const struct options *options, const struct role_question *question);
 
 struct found_service {
 	/* the service's real name, even if it was given by an alias or a title */
