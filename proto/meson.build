@@ -51,6 +51,7 @@ proto_sources = files(
   'policy/client_path.c',
   'policy/command.c',
   'policy/copy_command.c',
+  'policy/drain.c',
   'policy/election.c',
   'policy/failback.c',
   'policy/fitness.c',

@@ -14,6 +14,7 @@
 #include "proto/lease/sharing.h"
 #include "proto/lease/timing.h"
 #include "proto/lease/voter.h"
+#include "proto/policy/drain.h"
 #include "proto/policy/fitness.h"
 #include "proto/policy/maintenance.h"
 #include "proto/policy/quarantine.h"
@@ -300,6 +301,7 @@ bool member_next_page(struct member *m, struct instant now, struct heartbeat *pa
 			fill_requests(m, page);
 			disarm_fill_page(m, now, page);
 			drop_notes(page);
+			drain_fill_page(m, page);
 			quarantine_fill_page(m, now, page);
 		}
 		fill_roles(m, now, page);

@@ -23,6 +23,7 @@
 #include "proto/lease/voting.h"
 #include "proto/policy/candidacy.h"
 #include "proto/policy/client_path.h"
+#include "proto/policy/drain.h"
 #include "proto/policy/flapping.h"
 #include "proto/policy/penalty.h"
 #include "proto/policy/readiness.h"
@@ -262,6 +263,7 @@ void peers_receive(struct step *step, uint8_t sender, uint8_t path, const struct
 		hear_sender(step, sender, page);
 		if (page->generation.voters.count == 0)
 			client_path_hear(step, sender, page);
+		drain_note(step, sender, page);
 		readiness_hear(step, sender, page);
 		clock_pause_hear(step, sender, page);
 		if (instant_before(step->now, fresh_until))
@@ -281,6 +283,7 @@ void peers_receive(struct step *step, uint8_t sender, uint8_t path, const struct
 		if (is_taken_whole || (!m->relearning && !m->membership.stored.is_unsettled))
 			epochs_hear(step, sender, page, echoed);
 		disarm_hear(step, page);
+		drain_hear_reminder(step, sender, page);
 		relay_hear(step, sender, page, echoed);
 	}
 }

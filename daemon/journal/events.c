@@ -219,6 +219,8 @@ static const struct evidence {
     [DECISION_WANTED] = {.reason = word_of_wanted, .is_asked = true},
     [DECISION_PAUSED] = {.is_asked = true},
     [DECISION_RESUMED] = {.is_asked = true},
+    [DECISION_PAUSE_RECALLED] = {.is_asked = true},
+    [DECISION_RESUME_RECALLED] = {.is_asked = true},
     [DECISION_RESTARTING] = {.is_asked = true},
     [DECISION_CLEARED] = {.is_asked = true},
     [DECISION_REQUEST_REFUSED] = {.reason = word_of_verdict, .is_asked = true},

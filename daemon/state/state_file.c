@@ -13,7 +13,7 @@
 
 static const uint8_t magic[8] = {'f', 'a', 'i', 'l', 'o', 'v', 'e', 'r'};
 
-/* The version of a state without long promises, with which a downgrade stays possible. */
+/* The version of a state without long promises and drains, which allows a downgrade. */
 enum { VERSION_PLAIN = 2 };
 enum { FLAG_PAUSED = 1 };
 enum { FLAG_UNSETTLED = 1, FLAG_JOINING = 2, FLAG_OTHERS_OFF = 4, FLAG_CONTESTED = 8 };
@@ -21,6 +21,13 @@ enum { SUCCESSION_FLAGS = 15 };
 
 /* The succession of a cluster whose voters never changed. */
 static const struct succession blank;
+
+static unsigned version_for(const struct durable *durable)
+{
+	const bool is_plain = durable->long_promise.roles == 0 && durable->drain_count == 0;
+
+	return is_plain ? VERSION_PLAIN : STATE_FILE_VERSION;
+}
 
 static void put_generation(struct writer *out, struct generation_id id)
 {
@@ -82,13 +89,17 @@ static void put_body(struct writer *out, const struct durable *durable)
 	put_succession(out,
 	               succession_is_blank(&durable->succession) ? &blank : &durable->succession);
 	writer_put(out, durable->succession.cluster_id, 8);
-	if (durable->long_promise.roles == 0)
+	if (version_for(durable) == VERSION_PLAIN)
 		return;
 	writer_put(out, durable->long_promise.roles, 8);
 	writer_put(out, durable->roles_id, 8);
 	for (uint8_t r = 0; r < ROLES_MAX; r++)
 		if ((durable->long_promise.roles >> r & 1) != 0)
 			writer_put(out, (uint64_t)durable->long_promise.of[r].ns, 8);
+	for (uint8_t i = 0; i < durable->drain_count; i++) {
+		writer_put(out, durable->drains[i].member, 8);
+		writer_put(out, durable->drains[i].counter, 4);
+	}
 }
 
 size_t state_file_encode(const struct state_owner *owner, const struct durable *durable,
@@ -100,7 +111,7 @@ size_t state_file_encode(const struct state_owner *owner, const struct durable *
 	assert(durable->role_count <= ROLES_MAX);
 	for (size_t i = 0; i < sizeof magic; i++)
 		writer_put(&out, magic[i], 1);
-	writer_put(&out, durable->long_promise.roles != 0 ? STATE_FILE_VERSION : VERSION_PLAIN, 2);
+	writer_put(&out, version_for(durable), 2);
 	writer_put(&out, 0, 2); /* the body's length, which is patched in below */
 	writer_put(&out, owner->cluster, 8);
 	writer_put(&out, owner->member, 8);
@@ -272,7 +283,22 @@ static bool get_long_promise(struct reader *body, uint64_t version, struct durab
 			return false;
 		bounds->of[r].ns = (int64_t)span;
 	}
-	return bounds->roles != 0;
+	return true;
+}
+
+/* Reads the drains, which take up the rest of the body. */
+static bool get_drains(struct reader *body, uint64_t version, struct durable *durable)
+{
+	while (version > VERSION_PLAIN && body->left > 0 && !body->truncated) {
+		if (durable->drain_count == MEMBERS_MAX)
+			return false;
+		struct drain *drain = &durable->drains[durable->drain_count++];
+
+		drain->member = reader_take(body, 8);
+		drain->counter = (uint32_t)reader_take(body, 4);
+		drain->paused = true;
+	}
+	return version <= VERSION_PLAIN || version_for(durable) == version;
 }
 
 enum code state_file_decode(const uint8_t *bytes, size_t length, struct state_owner *owner,
@@ -297,9 +323,9 @@ enum code state_file_decode(const uint8_t *bytes, size_t length, struct state_ow
 	found.witness_version = reader_take(&body, 8);
 	found.state_id = (uint32_t)reader_take(&body, 4);
 	good = good && get_succession(&body, version, &found) &&
-	       get_long_promise(&body, version, &found) && found.incarnation != 0 &&
-	       promise <= INT64_MAX / 4 && (flags & ~(uint64_t)FLAG_PAUSED) == 0 &&
-	       !body.truncated && body.left == 0;
+	       get_long_promise(&body, version, &found) && get_drains(&body, version, &found) &&
+	       found.incarnation != 0 && promise <= INT64_MAX / 4 &&
+	       (flags & ~(uint64_t)FLAG_PAUSED) == 0 && !body.truncated && body.left == 0;
 	if (!good)
 		return damaged(error, "a value in the state file is out of range");
 	found.longest_promise = (struct span){(int64_t)promise};

@@ -20,7 +20,8 @@
  *         8, state id 4), and of the last force its maker 8, the generation that it replaced 12,
  *         and its reason 80; since version 2, which has no flag for joining, the id of the last
  *         unclean recovery 4 and the cluster id 8; in version 3, a bit for each role with a long
- *         promise 8, the digest of the list of roles 8, and each of those promises in ns 8
+ *         promise 8, the digest of the list of roles 8, each of those promises in ns 8, and for
+ *         each other node that is paused: id 8, pause counter 4
  *   -  32 BLAKE2b-256 of everything before
  */
 #pragma once
@@ -38,7 +39,7 @@ enum {
 	STATE_FILE_HEAD_BYTES = 28,
 	STATE_FILE_SUM_BYTES = 32,
 	STATE_FILE_BODY_BYTES = 39 + 12 * MEMBERS_MAX + (50 + IN_SYNC_SET_BYTES) * ROLES_MAX +
-	                        STATE_FILE_SUCCESSION_BYTES + 16 + 8 * ROLES_MAX,
+	                        STATE_FILE_SUCCESSION_BYTES + 16 + 8 * ROLES_MAX + 12 * MEMBERS_MAX,
 	STATE_FILE_BYTES = STATE_FILE_HEAD_BYTES + STATE_FILE_BODY_BYTES + STATE_FILE_SUM_BYTES,
 };
 

@@ -531,6 +531,11 @@ static const struct sentence {
 	"paused by an operator on {peer}: this node acquires no roles"},
     [DECISION_RESUMED] = {"resumed", LEVEL_WARNING, .text =
 	"resumed by an operator on {peer}: this node may acquire roles again"},
+    [DECISION_PAUSE_RECALLED] = {"pause-recalled", LEVEL_WARNING, .text =
+	"paused, because {peer} remembers that this node was drained before it lost its state: "
+	"it acquires no roles until `failoverd resume`"},
+    [DECISION_RESUME_RECALLED] = {"resume-recalled", LEVEL_WARNING, .text =
+	"resumed, because {peer} remembers a later `failoverd resume`"},
     [DECISION_RESTARTING] = {"restarting", LEVEL_INFO, .write = write_restarting},
     [DECISION_CLEARED] = {"cleared", LEVEL_WARNING, .text =
 	"{role}: failures cleared, requested on {peer}: will be retried"},

@@ -58,6 +58,8 @@ enum decision_kind {
 	DECISION_WANTED,
 	DECISION_PAUSED, /* an operator on `peer` paused this node */
 	DECISION_RESUMED,
+	DECISION_PAUSE_RECALLED, /* `peer` reminded this node that it was paused */
+	DECISION_RESUME_RECALLED,
 	DECISION_CLEARED, /* an operator on `peer` cleared the failures of `role` */
 	/* A request from `peer` about `role` was refused; `detail` is an enum verdict. */
 	DECISION_REQUEST_REFUSED,

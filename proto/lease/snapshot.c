@@ -72,6 +72,11 @@ void snapshot_take_durable(struct member *m, const struct durable *durable)
 	m->reserved_on_disk = durable->reserved_epoch;
 	m->paused = durable->paused;
 	m->pause_counter = durable->pause_counter;
+	for (uint8_t i = 0; i < durable->drain_count; i++) {
+		const uint8_t p = member_index(m, durable->drains[i].member);
+		if (p != NO_MEMBER && p != m->setup->self)
+			m->peers[p].drain = durable->drains[i];
+	}
 	m->voters = durable->voters;
 	for (uint8_t i = 0; i < durable->role_count; i++) {
 		struct role *role = slot_of(m, durable->roles[i].role);
@@ -354,6 +359,9 @@ uint64_t member_durable(const struct member *m, struct durable *out)
 	    .succession = m->membership.next,
 	    .witness_version = m->passive.highest,
 	};
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (m->peers[p].drain.paused)
+			out->drains[out->drain_count++] = m->peers[p].drain;
 	for (uint8_t r = 0; r < m->role_count; r++) {
 		const struct role *role = &m->roles[r];
 		if (role->record.epoch == 0 && role->failures == 0 && role->stored_vote.holder == 0)

@@ -434,6 +434,7 @@ static void toggle_paused(struct step *step, uint64_t requester)
 {
 	struct member *m = step->m;
 	m->paused = !m->paused;
+	m->is_pause_recalled = false;
 	m->pause_counter++;
 	m->paused_write_seq = step_persist(step);
 	step_changed(step);

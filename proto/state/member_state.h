@@ -338,6 +338,7 @@ struct member {
 	uint64_t state_id_write_seq;      /* the snapshot that writes next_state_id */
 	bool relearning; /* this member lacks a cluster, or the state that it voted with */
 	bool paused;
+	bool is_pause_recalled; /* another member reminded this node of its pause */
 	uint32_t pause_counter;
 	bool leaving, left;
 	bool stray;        /* the host runs a resource of a role to which it has no claim */

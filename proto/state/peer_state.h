@@ -140,6 +140,7 @@ struct peer {
 	bool is_left_out;
 	struct instant crowds_until; /* the peer's excess of roles is not logged again until then */
 	uint32_t pause_counter;
+	struct drain drain;                  /* the newest that the peer has ever reported */
 	struct instant requests_fresh_until; /* until when the page with `requests` is fresh */
 	uint8_t request_count;
 	struct request requests[REQUESTS_MAX];

@@ -55,6 +55,8 @@ struct durable {
 	uint64_t roles_id; /* roles_digest of the list that long_promise.roles refers to */
 	bool paused;
 	uint32_t pause_counter;
+	uint8_t drain_count;
+	struct drain drains[MEMBERS_MAX]; /* the other nodes that are paused */
 	uint32_t state_id; /* STATE_ID_UNKNOWN marks this state as lost; see recovery.c */
 	struct voters voters;
 	struct succession succession;

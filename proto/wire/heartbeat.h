@@ -298,6 +298,7 @@ struct heartbeat {
 
 	struct disarm_report disarm;
 	struct dropout_report dropouts;
+	struct drain reminder;
 
 	/* The sender's lease clock when this page was made, in whole microseconds; it counts from
 	 * any moment that is the same for one incarnation. */

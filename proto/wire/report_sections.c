@@ -54,6 +54,28 @@ void wire_put_resources(struct writer *writer, const struct heartbeat *heartbeat
 	}
 }
 
+bool wire_has_reminder(const struct heartbeat *heartbeat)
+{
+	return heartbeat->reminder.member != 0;
+}
+
+void wire_put_reminder(struct writer *writer, const struct heartbeat *heartbeat)
+{
+	writer_put(writer, heartbeat->reminder.member, 8);
+	writer_put(writer, heartbeat->reminder.counter, 4);
+	writer_put(writer, heartbeat->reminder.paused, 1);
+}
+
+enum code wire_get_reminder(struct reader *reader, struct heartbeat *heartbeat, struct error *error)
+{
+	heartbeat->reminder.member = reader_take(reader, 8);
+	heartbeat->reminder.counter = (uint32_t)reader_take(reader, 4);
+	heartbeat->reminder.paused = (reader_take(reader, 1) & 1) != 0;
+	if (heartbeat->reminder.member == 0)
+		return error_set(error, CODE_INVALID, "the received heartbeat reminds no member");
+	return CODE_OK;
+}
+
 void wire_put_disarm(struct writer *writer, const struct heartbeat *heartbeat)
 {
 	const struct disarm_report *disarm = &heartbeat->disarm;

@@ -70,6 +70,13 @@ struct dropout_report {
 	uint32_t ago_ms;  /* the time since `count` last changed, rounded down */
 };
 
+/* Whether a node is paused, as the node last said; see drain.c. */
+struct drain {
+	uint64_t member;  /* the id of the node; 0 if nothing is known */
+	uint32_t counter; /* the node's pause_counter */
+	bool paused;
+};
+
 /* A suspension of failover; see disarm.c. */
 
 enum { DISARM_REASON_BYTES = 56, DISARM_MAX_MS = 24 * 3600 * 1000 };

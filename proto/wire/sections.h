@@ -35,6 +35,10 @@ enum code wire_get_faults(struct reader *reader, struct heartbeat *heartbeat, st
 void wire_put_matches(struct writer *writer, const struct heartbeat *heartbeat);
 enum code wire_get_matches(struct reader *reader, struct heartbeat *heartbeat, struct error *error);
 
+bool wire_has_reminder(const struct heartbeat *heartbeat);
+void wire_put_reminder(struct writer *writer, const struct heartbeat *heartbeat);
+enum code wire_get_reminder(struct reader *reader, struct heartbeat *heartbeat,
+                            struct error *error);
 void wire_put_disarm(struct writer *writer, const struct heartbeat *heartbeat);
 enum code wire_get_disarm(struct reader *reader, struct heartbeat *heartbeat, struct error *error);
 

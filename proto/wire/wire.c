@@ -554,6 +554,7 @@ static const struct section {
     {7, STATEMENT, false, "released", has_released, put_released, get_released},
     {8, STATEMENT, false, "identities", has_identities, wire_put_identities, wire_get_identities},
     {10, STATEMENT, false, "disarm", has_disarm, wire_put_disarm, wire_get_disarm},
+    {30, STATEMENT, false, "reminder", wire_has_reminder, wire_put_reminder, wire_get_reminder},
     {13, STATEMENT, false, "brief", has_list, wire_put_brief, wire_get_brief},
     {16, STATEMENT, false, "releases", wire_has_releases, wire_put_releases, wire_get_releases},
     {15, STATEMENT, false, "generation", has_generation, put_generation, get_generation},

@@ -281,6 +281,7 @@ static void disarm(struct game *g, struct heartbeat *page)
 	                                      .left_ms = (uint32_t)game_take(g, 4),
 	                                      .reason = "work"};
 	/* Members pass both on in the same way. The same bytes serve, so the corpus stays valid. */
+	page->reminder = (struct drain){page->disarm.by, page->pause_counter, page->leaving};
 	page->dropouts = (struct dropout_report){.member = page->disarm.by,
 	                                         .counter = (uint32_t)page->disarm.counter,
 	                                         .count = (uint8_t)(page->disarm.counter >> 32),

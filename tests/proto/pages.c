@@ -322,6 +322,8 @@ struct heartbeat page_random(struct random *random)
 	page.has_requests = random_upto(random, 1) == 0;
 	page.disarm = some_disarm(random);
 	page.dropouts = some_dropouts(random);
+	page.reminder = (struct drain){page.dropouts.member, page.dropouts.ago_ms,
+	                               page.dropouts.count % 2 == 1};
 	page.has_clock = random_upto(random, 1) == 0;
 	if (page.has_clock)
 		page.clock = (struct instant){span_us((int64_t)random_upto(random, 1u << 30)).ns};
@@ -445,7 +447,10 @@ static bool head_equal(const struct heartbeat *a, const struct heartbeat *b)
 	       a->resource_count == b->resource_count && a->match_count == b->match_count &&
 	       a->host.wall_ms == b->host.wall_ms &&
 	       strcmp(a->host.version, b->host.version) == 0 &&
-	       disarm_equal(&a->disarm, &b->disarm) && dropouts_equal(&a->dropouts, &b->dropouts) &&
+	       disarm_equal(&a->disarm, &b->disarm) && a->reminder.member == b->reminder.member &&
+	       a->reminder.counter == b->reminder.counter &&
+	       a->reminder.paused == b->reminder.paused &&
+	       dropouts_equal(&a->dropouts, &b->dropouts) &&
 	       a->has_generation == b->has_generation &&
 	       generation_equal(&a->generation, &b->generation);
 }

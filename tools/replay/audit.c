@@ -197,7 +197,9 @@ static enum code acknowledged_check(struct acknowledged *all, const struct playe
 	 * reported the loss of that command, so only a silent loss is a finding. */
 	if (m->state_id == STATE_ID_UNKNOWN)
 		*pause = (struct acknowledgement){0};
-	if (binds(&inspection, pause) && m->pause_counter <= pause->request.follows)
+	/* A node that has lost its state is about to be reminded of its pause. */
+	if (binds(&inspection, pause) && !m->relearning &&
+	    m->pause_counter <= pause->request.follows)
 		return error_set(error, CODE_INVALID,
 		                 "%s does not know of the acknowledged command \"%s %s\"; was its "
 		                 "state file replaced?",

@@ -41,6 +41,9 @@ START_TEST(the_largest_state_fits)
 	for (uint8_t i = 0; i < ROLES_MAX; i++)
 		before.long_promise.of[i] = span_ms(95000 + i);
 	before.roles_id = 77;
+	before.drain_count = MEMBERS_MAX;
+	for (uint8_t i = 0; i < MEMBERS_MAX; i++)
+		before.drains[i] = (struct drain){i + 1U, 3U * i, true};
 	before.role_count = ROLES_MAX;
 	for (uint8_t i = 0; i < ROLES_MAX; i++)
 		before.roles[i] = (struct durable_role){
