@@ -13,9 +13,10 @@
 
 enum { TIMEOUT_DEFAULT_MS = 30000, TIMEOUT_MAX_MS = 24 * 3600 * 1000 };
 
-enum field_type { FIELD_TEXT, FIELD_PROSE, FIELD_FLAG, FIELD_SPAN };
+enum field_type { FIELD_TEXT, FIELD_PROSE, FIELD_FLAG, FIELD_SPAN, FIELD_NUMBER };
 
-static const char NAME[] = "a name of at most 31 characters", FLAG[] = "true or false";
+static const char NAME[] = "a name of at most 31 characters", FLAG[] = "true or false",
+		  NUMBER[] = "a number from 0 to 4294967295";
 
 static const struct field {
 	const char *key;
@@ -42,6 +43,12 @@ static const struct field {
     {"vacates", FIELD_FLAG, offsetof(struct control_request, vacates), 0, FLAG},
     {"dry_run", FIELD_FLAG, offsetof(struct control_request, is_dry_run), 0, FLAG},
     {"cluster", FIELD_TEXT, offsetof(struct control_request, cluster), NAME_BYTES, NAME},
+    {"wait", FIELD_FLAG, offsetof(struct control_request, waits), 0, FLAG},
+    {"goal", FIELD_TEXT, offsetof(struct control_request, goal), NAME_BYTES, NAME},
+    {"definition", FIELD_NUMBER, offsetof(struct control_request, definition), 0, NUMBER},
+    {"ago_ms", FIELD_NUMBER, offsetof(struct control_request, ago_ms), 0, NUMBER},
+    {"settle", FIELD_FLAG, offsetof(struct control_request, must_settle), 0, FLAG},
+    {"outlast", FIELD_FLAG, offsetof(struct control_request, outlasts_failures), 0, FLAG},
 };
 enum { FIELDS = sizeof fields / sizeof fields[0] };
 
@@ -51,6 +58,9 @@ static bool is_valid(const struct field *field, const cJSON *item)
 
 	if (field->type == FIELD_FLAG)
 		return cJSON_IsBool(item);
+	if (field->type == FIELD_NUMBER)
+		return cJSON_IsNumber(item) && item->valuedouble >= 0 &&
+		       item->valuedouble <= UINT32_MAX;
 	if (field->type == FIELD_SPAN)
 		return cJSON_IsNumber(item) && item->valuedouble >= 1 &&
 		       item->valuedouble <= TIMEOUT_MAX_MS;
@@ -91,6 +101,8 @@ static void store_items(const cJSON *const items[FIELDS], struct control_request
 
 		if (fields[i].type == FIELD_FLAG) {
 			*(bool *)to = cJSON_IsTrue(item);
+		} else if (fields[i].type == FIELD_NUMBER) {
+			*(uint32_t *)to = item != nullptr ? (uint32_t)item->valuedouble : 0;
 		} else if (fields[i].type == FIELD_SPAN) {
 			*(struct span *)to =
 			    span_ms(item != NULL ? (int64_t)item->valuedouble : TIMEOUT_DEFAULT_MS);
@@ -150,6 +162,10 @@ char *request_format(const struct control_request *request)
 		if (fields[i].type == FIELD_FLAG) {
 			if (*(const bool *)from)
 				(void)cJSON_AddTrueToObject(json, fields[i].key);
+		} else if (fields[i].type == FIELD_NUMBER) {
+			if (*(const uint32_t *)from != 0)
+				(void)cJSON_AddNumberToObject(json, fields[i].key,
+				                              *(const uint32_t *)from);
 		} else if (fields[i].type == FIELD_SPAN) {
 			const int64_t ns = ((const struct span *)from)->ns;
 

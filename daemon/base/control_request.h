@@ -24,11 +24,19 @@ enum {
 struct control_request {
 	const char *action; /* the verb of the request, which is the only required field */
 	const char *role, *node;
-	const char *members;   /* member names, separated by commas */
-	struct span limit;     /* how long the client waits, or a maintenance lasts */
-	const char *reason;    /* the text of the --reason option */
-	const char *document;  /* the name of the document that an ask or status request wants */
-	const char *cluster;   /* selects a cluster on a witness that serves many */
+	const char *members;  /* member names, separated by commas */
+	struct span limit;    /* how long the client waits, or a maintenance lasts */
+	const char *reason;   /* the text of the --reason option */
+	const char *document; /* the name of the document that an ask or status request wants */
+	const char *cluster;  /* selects a cluster on a witness that serves many */
+	/* The next five fields describe the goal of an await request; see struct goal. `members`
+	 * are then the excused nodes. */
+	const char *goal;
+	uint32_t definition, ago_ms;
+	bool must_settle, outlasts_failures;
+	/* A command is followed by its progress; see daemon/control/waiters.h. A watch request
+	 * serves a command, and so needs none of the watchers' slots. */
+	bool waits;
 	bool keeps_roles;      /* drain --keep-roles; only for the journal */
 	bool returns, vacates; /* the purpose of a move; see enum move_purpose */
 	/* In the dry run of a resume, `returns` stands for --failback. */

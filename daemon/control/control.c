@@ -11,6 +11,7 @@
 
 #include "daemon/io/log.h"
 #include "daemon/platform/sockets.h"
+#include "proto/base/count.h"
 
 enum {
 	TICK_MS = 1000,
@@ -60,7 +61,7 @@ struct control {
 	unsigned handles; /* the number of open handles: listener, timers, clients */
 	unsigned client_count;
 	int logged_error; /* the last libuv error that cost a client its connection */
-	struct control_client *clients[CONTROL_CLIENTS_MAX];
+	struct control_client *clients[CONTROL_CLIENTS_MAX + CONTROL_KEPT_MAX];
 	void (*closed)(void *context); /* set once the socket is closing */
 	void *closed_context;          /* borrowed */
 };
@@ -187,7 +188,7 @@ void control_expect_many(struct control_client *client)
 	client->expects_many = true;
 }
 
-void control_reply(struct control_client *client, const char *text)
+void control_push(struct control_client *client, const char *text)
 {
 	const size_t length = strlen(text);
 	struct reply *reply;
@@ -195,8 +196,6 @@ void control_reply(struct control_client *client, const char *text)
 
 	if (!is_open(client))
 		return;
-	if (client->control->hooks.replied != NULL)
-		client->control->hooks.replied(client->control->hooks.context, client, text);
 	if (!has_room(client, length)) {
 		control_drop(client);
 		return;
@@ -217,6 +216,13 @@ void control_reply(struct control_client *client, const char *text)
 		free(reply);
 		drop_for_error(client, failed);
 	}
+}
+
+void control_reply(struct control_client *client, const char *text)
+{
+	if (is_open(client) && client->control->hooks.replied != nullptr)
+		client->control->hooks.replied(client->control->hooks.context, client, text);
+	control_push(client, text);
 }
 
 void control_keep(struct control_client *client, bool keep)
@@ -378,6 +384,15 @@ static void drop_idle(uv_timer_t *tick)
 	}
 }
 
+static bool is_full(const struct control *control)
+{
+	unsigned count = 0;
+
+	for (unsigned i = 0; i < control->client_count; i++)
+		count += control->clients[i]->kept == 0;
+	return count >= CONTROL_CLIENTS_MAX || control->client_count == COUNT_OF(control->clients);
+}
+
 /* Accepts a waiting connection. Returns false if memory runs out. */
 static bool accept_client(struct control *control)
 {
@@ -399,7 +414,7 @@ static bool accept_client(struct control *control)
 		close_client(client);
 		return true;
 	}
-	if (control->client_count == CONTROL_CLIENTS_MAX) {
+	if (is_full(control)) {
 		uv_buf_t buffer = uv_buf_init((char *)(uintptr_t)full, sizeof full - 1);
 
 		(void)uv_try_write((uv_stream_t *)&client->pipe, &buffer, 1);
@@ -505,7 +520,8 @@ void control_close(struct control *control, void (*closed)(void *context), void 
 
 /* --- JSON replies */
 
-void control_reply_json(struct control_client *client, cJSON *json)
+static void send_json(struct control_client *client, cJSON *json,
+                      void (*send)(struct control_client *client, const char *text))
 {
 	char *text = cJSON_PrintUnformatted(json);
 
@@ -513,8 +529,18 @@ void control_reply_json(struct control_client *client, cJSON *json)
 	if (text == NULL)
 		control_refuse(client, "out of memory");
 	else
-		control_reply(client, text);
+		send(client, text);
 	cJSON_free(text);
+}
+
+void control_reply_json(struct control_client *client, cJSON *json)
+{
+	send_json(client, json, control_reply);
+}
+
+void control_push_json(struct control_client *client, cJSON *json)
+{
+	send_json(client, json, control_push);
 }
 
 static void answer(struct control_client *client, bool is_done, const char *sentence)

@@ -14,7 +14,10 @@
 #include "proto/base/error.h"
 
 enum {
+	/* The most clients that do not wait for the daemon; see control_keep. Those that do are
+	 * limited by what they wait for, so they never take one of these slots. */
 	CONTROL_CLIENTS_MAX = 16,
+	CONTROL_KEPT_MAX = 160,
 	CONTROL_LINE_BYTES = 4096, /* four times the longest request */
 	/* A client is dropped if it has more bytes of unread replies than this. */
 	CONTROL_WAITING_BYTES = 512 * 1024,
@@ -52,6 +55,10 @@ enum code control_open(struct control **control, uv_loop_t *loop, const char *pa
 
 /* Copies `text` (one JSON text, no line end) and sends it. */
 void control_reply(struct control_client *client, const char *text);
+/* These send a line of a subscription, which is no reply to the client's last request. The second
+ * frees `json`. */
+void control_push(struct control_client *client, const char *text);
+void control_push_json(struct control_client *client, struct cJSON *json);
 /* Lets more than CONTROL_WAITING_BYTES wait for this client, because the answers of all members may
  * arrive faster than it can parse them. */
 void control_expect_many(struct control_client *client);

@@ -163,15 +163,6 @@ static void explain_by_copies(const struct status_sources *from, uint8_t target,
 	}
 }
 
-/* Returns what keeps the node from running the role, as `failoverd status ROLE` shows it, or "" if
- * that is not known. */
-static const char *lack_of(const struct status_sources *sources, uint8_t role, uint8_t node)
-{
-	if (node == sources->config->setup.self)
-		return host_role_why(&sources->roles[role]);
-	return resource_news_why(sources->resource_news, role, node, platform_now());
-}
-
 static void reply_answer(struct dispatcher *dispatcher, struct control_client *client,
                          const struct answer_about *about, const struct answer *answer)
 {
@@ -194,8 +185,9 @@ static void reply_answer(struct dispatcher *dispatcher, struct control_client *c
 	if (target != NO_MEMBER && hosts_apart_sentence(sources.hosts, target, lack))
 		known.lack = lack;
 	if (about->kind == REQUEST_MOVE && target != NO_MEMBER &&
-	    answer->detail == UNFIT_RESOURCE && lack_of(&sources, about->role, target)[0] != '\0')
-		known.lack = lack_of(&sources, about->role, target);
+	    answer->detail == UNFIT_RESOURCE &&
+	    status_lack(&sources, about->role, target, platform_now())[0] != '\0')
+		known.lack = status_lack(&sources, about->role, target, platform_now());
 	if (answer->verdict == VERDICT_FAILED) {
 		restart_cause(&sources, about, target, cause);
 		known.cause = cause;
@@ -260,14 +252,27 @@ static void submit(struct dispatcher *dispatcher, struct control_client *client,
 	dispatcher->settings.hooks.step(dispatcher->settings.hooks.context, &event);
 }
 
+/* Returns false after refusing the client. */
+static bool add_command_goal(struct dispatcher *dispatcher, const struct call *call,
+                             const struct answer_about *about)
+{
+	if (!call->request->waits || call->request->role[0] == '\0')
+		return true;
+	const struct goal goal = goal_of_command(dispatcher->settings.member, about->kind,
+	                                         about->role, about->target, platform_now());
+
+	return waiters_add(&dispatcher->waiters, call->client, call->request->role, &goal);
+}
+
 static void submit_or_try(struct dispatcher *dispatcher, const struct call *call,
                           const struct answer_about *about)
 {
 	struct answer answer;
 
-	if (!call->request->is_dry_run)
-		submit(dispatcher, call->client, about);
-	else if (about->kind == REQUEST_MAINTAIN)
+	if (!call->request->is_dry_run) {
+		if (add_command_goal(dispatcher, call, about))
+			submit(dispatcher, call->client, about);
+	} else if (about->kind == REQUEST_MAINTAIN)
 		dry_run_maintenance(call);
 	else if (!dry_run_command(call, about, &answer))
 		reply_answer(dispatcher, call->client, about, &answer);
@@ -383,6 +388,8 @@ void dispatcher_answer(struct dispatcher *dispatcher, uint64_t handle, const str
 		if (pending->client == NULL)
 			return;
 		control_keep(pending->client, false);
+		if (answer->verdict == VERDICT_ACCEPTED || answer->verdict == VERDICT_ALREADY)
+			waiters_accept(&dispatcher->waiters, pending->client, answer);
 		reply_answer(dispatcher, pending->client, &pending->about, answer);
 		return;
 	}
@@ -401,7 +408,32 @@ static void add_follower(struct dispatcher *dispatcher, const struct call *call)
 
 static void add_watcher(struct dispatcher *dispatcher, const struct call *call)
 {
-	watchers_add(&dispatcher->watchers, call->client);
+	watchers_add(&dispatcher->watchers, call->client, call->request->waits);
+}
+
+static void add_goal(struct dispatcher *dispatcher, const struct call *call)
+{
+	const struct control_request *request = call->request;
+	const struct instant now = platform_now();
+	struct goal goal = goal_make(GOAL_UP, name_id(request->role), NO_MEMBER, now);
+
+	while ((int)goal.kind < GOAL_KINDS && strcmp(goal_word(goal.kind), request->goal) != 0)
+		goal.kind++;
+	if ((int)goal.kind == GOAL_KINDS || goal.kind == GOAL_MOVED || goal.kind == GOAL_ANSWER) {
+		call_refuse(call, "unknown goal \"%s\"", request->goal);
+		return;
+	}
+	if (request->node[0] != '\0' && (goal.node = call_node(call)) == NO_MEMBER)
+		return;
+	if (request->members[0] != '\0' && (goal.excused = call_members(call)) == 0)
+		return;
+	goal.definition = request->definition;
+	goal.must_settle = request->must_settle;
+	goal.outlasts_failures = request->outlasts_failures;
+	goal.since = instant_minus(now, span_ms(request->ago_ms));
+	/* A change of the configuration begins long before its members have their new workers. */
+	goal.fresh_after = goal.kind == GOAL_UP || goal.kind == GOAL_DOWN ? goal.since : now;
+	(void)waiters_add(&dispatcher->waiters, call->client, request->role, &goal);
 }
 
 static void note_refused_reload(struct dispatcher *dispatcher, const struct call *call)
@@ -430,6 +462,7 @@ static const struct route {
     {.name = "status", .handle = handle_status},
     {.name = "watch", .keep = add_watcher},
     {.name = "follow", .needs = NEEDS_ROLE, .keep = add_follower},
+    {.name = "await", .needs = NEEDS_ROLE, .keep = add_goal},
     {.name = "version", .handle = handle_version},
     {.name = "digest", .handle = handle_digest},
     {.name = "ask", .handle = handle_ask},
@@ -551,6 +584,7 @@ static void forget_client(void *context, struct control_client *client)
 	}
 	followers_forget(&dispatcher->followers, client);
 	watchers_forget(&dispatcher->watchers, client);
+	waiters_forget(&dispatcher->waiters, client);
 }
 
 struct control_hooks dispatcher_open(struct dispatcher *dispatcher,
@@ -569,6 +603,8 @@ struct control_hooks dispatcher_open(struct dispatcher *dispatcher,
 	    (struct followers){.setup = &settings->config->setup, .member = settings->member};
 	dispatcher->withdrawal = timer_open(settings->loop, withdraw_abandoned, dispatcher);
 	watchers_open(&dispatcher->watchers, &watchers);
+	waiters_open(&dispatcher->waiters, settings->loop, settings->hooks.sources,
+	             settings->hooks.context);
 	return (struct control_hooks){
 	    .context = dispatcher, .line = take_line, .gone = forget_client};
 }
@@ -578,4 +614,5 @@ void dispatcher_close(struct dispatcher *dispatcher)
 	timer_close(dispatcher->withdrawal);
 	dispatcher->withdrawal = NULL;
 	watchers_close(&dispatcher->watchers);
+	waiters_close(&dispatcher->waiters);
 }

@@ -8,6 +8,7 @@
 #include "daemon/base/timer.h"
 #include "daemon/control/handlers.h"
 #include "daemon/control/verdict_text.h"
+#include "daemon/control/waiters.h"
 #include "daemon/control/watch.h"
 
 enum {
@@ -15,6 +16,11 @@ enum {
 	 * table. */
 	PENDING_COMMANDS_MAX = 2 * REQUESTS_MAX,
 };
+
+static_assert(PENDING_COMMANDS_MAX + FOLLOWERS_MAX + WATCHERS_MAX + WATCHING_COMMANDS_MAX +
+                      WAITERS_MAX + FETCHES_MAX <=
+                  CONTROL_KEPT_MAX,
+              "clients that wait for the daemon must leave all slots to the others");
 
 /* A command on its way through the cluster. */
 struct pending_command {
@@ -31,6 +37,7 @@ struct dispatcher {
 	struct timer *withdrawal;
 	struct followers followers; /* the clients of `follow`, which are updated after each step */
 	struct watchers watchers;
+	struct waiters waiters;
 	bool is_reload_refused; /* a SIGHUP has failed to replace this worker */
 };
 

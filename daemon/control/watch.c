@@ -12,6 +12,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/resource/engine/runner.h"
 #include "daemon/status/status.h"
+#include "proto/base/count.h"
 #include "proto/member.h"
 
 /* --- the location of a role, from the same view as the status */
@@ -59,7 +60,7 @@ static void notify_follower(const struct followers *followers, const struct foll
 	role_location_add(json, followers->setup, &follower->reported);
 	if (follower->missing != NULL)
 		json_text(json, "missing", follower->missing, true);
-	control_reply_json(follower->client, json);
+	control_push_json(follower->client, json);
 }
 
 /* Updates the follower's record of the role. Returns true if anything changed. */
@@ -80,7 +81,7 @@ static bool recheck(const struct followers *followers, const struct runner *runn
 static struct follower *find_follower(struct followers *followers,
                                       const struct control_client *client)
 {
-	for (unsigned i = 0; i < CONTROL_CLIENTS_MAX; i++) {
+	for (unsigned i = 0; i < FOLLOWERS_MAX; i++) {
 		if (followers->followers[i].client == client)
 			return &followers->followers[i];
 	}
@@ -106,7 +107,7 @@ void followers_add(struct followers *followers, const struct runner *runner,
 
 void followers_after_step(struct followers *followers, const struct runner *runner)
 {
-	for (unsigned i = 0; i < CONTROL_CLIENTS_MAX; i++) {
+	for (unsigned i = 0; i < FOLLOWERS_MAX; i++) {
 		struct follower *follower = &followers->followers[i];
 
 		if (follower->client != NULL && recheck(followers, runner, follower))
@@ -164,7 +165,7 @@ static void send_document(struct watcher *watcher, const char *text, struct inst
 {
 	if (!control_is_behind(watcher->client)) {
 		watcher->sent = now;
-		control_reply(watcher->client, text);
+		control_push(watcher->client, text);
 	} else if (instant_since(now, watcher->sent).ns > span_ms(WATCHERS_PATIENCE_MS).ns) {
 		control_drop(watcher->client);
 	}
@@ -184,7 +185,7 @@ static void on_poll(uv_timer_t *timer)
 		return;
 	watchers->seen = digest;
 	watchers->sent = now;
-	for (unsigned i = 0; i < WATCHERS_MAX; i++) {
+	for (unsigned i = 0; i < COUNT_OF(watchers->watchers); i++) {
 		if (watchers->watchers[i].client != NULL)
 			send_document(&watchers->watchers[i], text, now);
 	}
@@ -206,7 +207,7 @@ void watchers_open(struct watchers *watchers, const struct watchers_settings *se
 
 static struct watcher *find_watcher(struct watchers *watchers, const struct control_client *client)
 {
-	for (unsigned i = 0; i < WATCHERS_MAX; i++) {
+	for (unsigned i = 0; i < COUNT_OF(watchers->watchers); i++) {
 		if (watchers->watchers[i].client == client)
 			return &watchers->watchers[i];
 	}
@@ -214,12 +215,15 @@ static struct watcher *find_watcher(struct watchers *watchers, const struct cont
 }
 
 /* Gives the client a watcher slot. Returns false if none is free. */
-static bool take_place(struct watchers *watchers, struct control_client *client)
+static bool take_place(struct watchers *watchers, struct control_client *client, bool is_command)
 {
 	const uint64_t poll_ms = (uint64_t)(shorten(watchers, WATCHERS_POLL_MS).ns / span_ms(1).ns);
-	struct watcher *watcher = find_watcher(watchers, NULL);
+	struct watcher *watcher = watchers->watchers + (is_command ? WATCHERS_MAX : 0);
+	const struct watcher *end = watcher + (is_command ? WATCHING_COMMANDS_MAX : WATCHERS_MAX);
 
-	if (watcher == NULL)
+	while (watcher < end && watcher->client != nullptr)
+		watcher++;
+	if (watcher == end)
 		return false;
 	*watcher = (struct watcher){.client = client, .sent = platform_now()};
 	control_keep(client, true);
@@ -228,12 +232,12 @@ static bool take_place(struct watchers *watchers, struct control_client *client)
 	return true;
 }
 
-void watchers_add(struct watchers *watchers, struct control_client *client)
+void watchers_add(struct watchers *watchers, struct control_client *client, bool is_command)
 {
 	const struct instant now = platform_now();
 	char *text;
 
-	if (find_watcher(watchers, client) == NULL && !take_place(watchers, client)) {
+	if (find_watcher(watchers, client) == NULL && !take_place(watchers, client, is_command)) {
 		control_refuse(client, "too many clients are watching the status; try again later");
 		return;
 	}

@@ -32,6 +32,8 @@ struct member;
 struct runner;
 struct setup;
 
+enum { FOLLOWERS_MAX = 48 };
+
 struct follower {
 	/* borrowed until followers_forget; NULL if the slot is free */
 	struct control_client *client;
@@ -43,7 +45,7 @@ struct follower {
 struct followers {
 	const struct setup *setup; /* `setup` and `member` are borrowed */
 	const struct member *member;
-	struct follower followers[CONTROL_CLIENTS_MAX];
+	struct follower followers[FOLLOWERS_MAX];
 };
 
 /* Subscribes the client to the role and replies. Refuses if the client already follows a role or
@@ -60,8 +62,9 @@ struct setup;
 struct status_sources;
 
 enum {
-	/* Watchers may take half of the client slots; the rest are left for commands. */
-	WATCHERS_MAX = CONTROL_CLIENTS_MAX / 2,
+	WATCHERS_MAX = 8,
+	/* A command that watches the status has a slot that no other watcher can take. */
+	WATCHING_COMMANDS_MAX = 16,
 	/* The polling interval. Changes within one interval are sent together. */
 	WATCHERS_POLL_MS = 100,
 	/* The status is sent this often even without a change. Readers consider the daemon dead
@@ -89,7 +92,7 @@ struct watchers {
 	struct watchers_settings settings;
 	uv_timer_t recheck_timer;
 	unsigned count;
-	struct watcher watchers[WATCHERS_MAX];
+	struct watcher watchers[WATCHERS_MAX + WATCHING_COMMANDS_MAX];
 	uint64_t seen; /* a digest of what was sent last, without the times */
 	struct instant sent;
 };
@@ -97,7 +100,7 @@ struct watchers {
 void watchers_open(struct watchers *watchers, const struct watchers_settings *settings);
 /* Subscribes `client`, which may be a watcher already, and sends it the status. Refuses if there
  * are too many watchers. */
-void watchers_add(struct watchers *watchers, struct control_client *client);
+void watchers_add(struct watchers *watchers, struct control_client *client, bool is_command);
 /* Sends a changed status now, instead of at the next poll. */
 void watchers_flush(struct watchers *watchers);
 /* Removes the client's subscription, so that the client is no longer used. */

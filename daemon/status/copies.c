@@ -336,6 +336,17 @@ void status_copies_behind(const struct status_sources *from, uint8_t role, uint8
 		append_copy(&s, copies_find(&s.view, node), out);
 }
 
+bool status_rebuild_has_failed(const struct status_sources *from, uint8_t role, uint8_t node,
+                               struct instant now)
+{
+	static const char failure[] = "rebuild failed";
+	struct dataset s;
+
+	return inspect(&s, from, role, now) && copies_find(&s.view, node) != nullptr &&
+	       strncmp(driver_detail(&s, copies_find(&s.view, node)), failure, strlen(failure)) ==
+	           0;
+}
+
 const char *status_copy_word(const struct status_sources *from, uint8_t role, uint8_t node,
                              struct instant now)
 {

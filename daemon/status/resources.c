@@ -113,6 +113,14 @@ static void add_resource(cJSON *list, const struct status_sources *from, uint8_t
 	add_repairs(json, &view.repairs, now);
 }
 
+const char *status_lack(const struct status_sources *from, uint8_t role, uint8_t node,
+                        struct instant now)
+{
+	if (node == from->config->setup.self)
+		return host_role_why(&from->roles[role]);
+	return resource_news_why(from->resource_news, role, node, now);
+}
+
 void status_own_detail(cJSON *to, const struct status_sources *from, uint8_t role)
 {
 	const struct host_role *own = &from->roles[role];

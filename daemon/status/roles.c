@@ -582,14 +582,13 @@ static void add_takeover(cJSON *to, const struct status_sources *from, uint8_t r
 static void add_rehearsed(cJSON *to, const struct status_sources *from, uint8_t role)
 {
 	const struct rehearsal_record *record = &from->rehearsals->roles[role];
-	cJSON *json;
 
 	if (role >= from->config->setup.role_count || record->at == 0) {
 		json_null(to, "rehearsed");
 		return;
 	}
 	const int64_t now_s = wall_clock_s();
-	json = cJSON_AddObjectToObject(to, "rehearsed");
+	cJSON *json = cJSON_AddObjectToObject(to, "rehearsed");
 	json_number(json, "seconds_ago", now_s > record->at ? (uint64_t)(now_s - record->at) : 0);
 	json_ms(json, "longest_ms", record->longest);
 }
@@ -729,6 +728,7 @@ static void add_details(cJSON *json, const struct status_sources *from,
 	add_rehearsed(json, from, view->setup_role);
 	status_owned(json, from, view->setup_role, view->owner, now);
 	status_instances(json, from, view, now);
+	status_progress(json, from, view, now);
 }
 
 static void add_role(cJSON *list, const struct status_health *health,

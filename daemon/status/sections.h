@@ -106,6 +106,12 @@ void status_maintenance(cJSON *to, const struct status_health *health,
                         const struct status_sources *from, const struct role_view *view,
                         struct instant now);
 
+/* --- progress.c */
+
+/* Adds "progress" to the object of a role in the status. */
+void status_progress(cJSON *to, const struct status_sources *from, const struct role_view *view,
+                     struct instant now);
+
 /* --- copies.c */
 
 /* Adds "replication" to the object of a role. */

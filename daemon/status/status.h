@@ -56,6 +56,7 @@ struct status_sources {
 	const struct strays *strays;
 	const struct address_use *address_use; /* may be NULL */
 	const struct resource_news *resource_news;
+	const struct activities *activities;
 	const struct planned *planned;
 	const struct matcher *matcher; /* may be NULL where nothing is compared */
 	const struct hosts *hosts;
@@ -108,6 +109,9 @@ uint64_t status_digest(const struct status_sources *from, struct instant now);
  * owner (then without the reason). Returns false if nothing is known. */
 bool status_resource_report(const struct status_sources *from, uint8_t resource, uint8_t owner,
                             struct instant now, struct resource_heard *seen);
+/* Returns what keeps the node from running the role, or "" if that is not known. */
+const char *status_lack(const struct status_sources *from, uint8_t role, uint8_t node,
+                        struct instant now);
 /* If a passive witness has no vote, adds a sentence that says how to restore it. */
 void status_witness_no_vote(cJSON *list, const struct status_sources *from, struct instant now);
 
@@ -129,6 +133,10 @@ bool status_copies_outage(const struct status_sources *from, uint8_t role, struc
  * that is not in sync, or "" if there is none. */
 void status_copies_behind(const struct status_sources *from, uint8_t role, uint8_t node,
                           struct instant now, char out[COPIES_TEXT_BYTES]);
+
+/* Returns whether the driver on the node reports that its last rebuild has failed. */
+bool status_rebuild_has_failed(const struct status_sources *from, uint8_t role, uint8_t node,
+                               struct instant now);
 
 /* Appends "alpha, beta" for a set of members. */
 void names_list(const struct setup *setup, uint16_t members, struct buffer *out);

@@ -14,6 +14,7 @@
 #include "daemon/platform/child.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
+#include "daemon/status/progress.h"
 #include "daemon/status/status.h"
 #include "proto/explain/forecast.h"
 #include "proto/wire/statement.h"
@@ -339,6 +340,7 @@ static void add_reports(struct daemon *daemon, struct instant now)
 	resource_news_fill_page(&daemon->resource_news,
 	                        (struct resource_source){recheck, find_stray, daemon},
 	                        &daemon->leases, &daemon->page, now);
+	activities_fill_page(&daemon->activities, &daemon->member, &daemon->page, now);
 	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
 		add_faults(daemon, r, now);
 	for (uint8_t r = 0; daemon->copies != NULL && r < daemon->config.setup.role_count; r++)
@@ -382,6 +384,7 @@ void effects_observe(struct daemon *daemon)
 	const struct fault_report faults = status_fault_report(&sources, now);
 
 	daemon->observe_at = instant_plus(now, span_ms(MTU_RETRY_MS));
+	progress_observe(&daemon->activities, &sources, now);
 	observe_status(daemon, &sources, now);
 	fault_news_set(&daemon->fault_news, &faults, now);
 	mtu_prober_send(&daemon->mtu_prober, now);

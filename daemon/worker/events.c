@@ -115,6 +115,7 @@ void events_step(struct daemon *daemon, struct event event)
 	daemon->stepping = false;
 	followers_after_step(&daemon->dispatcher.followers,
 	                     is_closing(daemon) ? NULL : daemon->runner);
+	waiters_after_step(&daemon->dispatcher.waiters);
 }
 
 /* --- the renewer */
@@ -174,6 +175,7 @@ static void hear_page(struct daemon *daemon, const struct message *message)
 	matcher_receive(daemon->matcher, &daemon->page, sender, now);
 	fault_news_hear(&daemon->fault_news, &daemon->page, sender, now);
 	hosts_receive(&daemon->hosts, &daemon->page, sender, now);
+	activities_hear(&daemon->activities, &daemon->member, &daemon->page, sender, now);
 	recorder_hear(daemon->recorder, message->body.bytes, message->body.length);
 	events_step(daemon, event);
 	journal_heartbeat(daemon->journal, &daemon->member, sender, roles_up, interrupted);
@@ -625,6 +627,7 @@ static void failed(void *context, uint8_t role, uint64_t epoch, const char *why)
 	struct daemon *daemon = context;
 
 	(void)snprintf(daemon->roles[role].failure, HOST_ROLE_WHY_BYTES, "%s", why);
+	activity_explain_failure(&daemon->activities.roles[role].own, why);
 	log_write(daemon->log, LEVEL_ERROR, "%s: cannot run here: %s",
 	          daemon->config.setup.roles[role].name, why);
 	refresh_maintenance(daemon, role);

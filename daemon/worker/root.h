@@ -29,6 +29,7 @@
  *   │  ├─ hosts                wall clocks and versions of the members
  *   │  ├─ yield_record         the roles that the previous worker left to other nodes
  *   │  ├─ fault_news           the faults that each member observes
+ *   │  ├─ activities           how far each node has come with each role
  *   │  ├─ mtu_prober           whether the networks carry long datagrams
  *   │  ├─ copies               of replicated data
  *   │  ├─ runner               the resources
@@ -68,6 +69,7 @@
 #include "daemon/journal/recorder/recorder.h"
 #include "daemon/notify/notifier.h"
 #include "daemon/notify/states.h"
+#include "daemon/peers/activities.h"
 #include "daemon/peers/fault_news.h"
 #include "daemon/peers/mtu_prober.h"
 #include "daemon/peers/remote.h"
@@ -156,6 +158,7 @@ struct daemon {
 	struct realtime realtime;
 	struct strays strays;
 	struct resource_news resource_news;
+	struct activities activities;
 	struct planned planned;
 	struct net *net;                 /* owned */
 	uint64_t reserved_write;         /* the result of member_use_reserve */

@@ -65,6 +65,7 @@ static struct status_sources status_sources(void *context)
 	    .strays = &daemon->strays,
 	    .address_use = daemon->address_use,
 	    .resource_news = &daemon->resource_news,
+	    .activities = &daemon->activities,
 	    .planned = &daemon->planned,
 	    .matcher = daemon->matcher,
 	    .hosts = &daemon->hosts,

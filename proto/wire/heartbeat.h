@@ -14,6 +14,7 @@
 #include "proto/base/limits.h"
 #include "proto/base/setup.h"
 #include "proto/base/stamp.h"
+#include "proto/wire/activity_report.h"
 #include "proto/wire/copies.h"
 #include "proto/wire/reports.h"
 
@@ -313,6 +314,8 @@ struct heartbeat {
 	/* Reports on some of the sender's resources; a page says nothing about the others. */
 	uint8_t resource_count;
 	struct resource_report resources[RESOURCES_PER_PAGE];
+	uint8_t activity_count;
+	struct activity_report activities[ACTIVITIES_PER_PAGE];
 
 	/* These reports are for display, and for a node's judgment of its own fitness. No protocol
 	 * rule reads them. */

@@ -26,6 +26,9 @@ void wire_put_resources(struct writer *writer, const struct heartbeat *heartbeat
 enum code wire_get_resources(struct reader *reader, struct heartbeat *heartbeat,
                              struct error *error);
 
+void wire_put_activities(struct writer *writer, const struct heartbeat *page);
+enum code wire_get_activities(struct reader *reader, struct heartbeat *page, struct error *error);
+
 void wire_put_host(struct writer *writer, const struct heartbeat *heartbeat);
 enum code wire_get_host(struct reader *reader, struct heartbeat *heartbeat, struct error *error);
 

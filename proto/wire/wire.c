@@ -512,6 +512,11 @@ static bool has_resources(const struct heartbeat *heartbeat)
 	return heartbeat->resource_count > 0;
 }
 
+static bool has_activities(const struct heartbeat *heartbeat)
+{
+	return heartbeat->activity_count > 0;
+}
+
 static bool has_host(const struct heartbeat *heartbeat)
 {
 	return heartbeat->host.wall_ms != 0;
@@ -563,6 +568,7 @@ static const struct section {
     {9, REPORTS, false, "resources", has_resources, wire_put_resources, wire_get_resources},
     {12, REPORTS, false, "matches", has_matches, wire_put_matches, wire_get_matches},
     {14, REPORTS, false, "dropouts", has_dropouts, put_dropouts, get_dropouts},
+    {24, REPORTS, false, "activities", has_activities, wire_put_activities, wire_get_activities},
 };
 enum { SECTIONS = sizeof sections / sizeof sections[0] };
 

@@ -17,7 +17,7 @@
 #include "proto/wire/heartbeat.h"
 
 enum {
-	WIRE_MINOR = 1, /* the minor version, which may differ: unknown sections are skipped */
+	WIRE_MINOR = 2, /* the minor version, which may differ: unknown sections are skipped */
 	WIRE_MESSAGE_HEAD_BYTES = 18, /* see statement.h */
 	WIRE_BODY_BYTES = MESSAGE_BYTES - WIRE_MESSAGE_HEAD_BYTES - 1 - AUTH_SIGNATURE_BYTES,
 	/* This many low bits of a 48-bit sequence number travel among the counters. */

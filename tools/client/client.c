@@ -254,10 +254,15 @@ enum code client_check_commands(const char *run_dir, struct error *error)
 	return code;
 }
 
-void client_extend(struct client *client, struct span limit)
+void client_limit(struct client *client, struct span limit)
 {
 	client->expired = false;
-	start_limit(client, (uint64_t)(limit.ns / 1000000) + MARGIN_MS);
+	start_limit(client, limit.ns > 0 ? (uint64_t)(limit.ns / 1000000) : 0);
+}
+
+void client_extend(struct client *client, struct span limit)
+{
+	client_limit(client, span_plus(limit, span_ms(MARGIN_MS)));
 }
 
 void client_close(struct client *client)
@@ -468,7 +473,7 @@ static bool has_guard_exited(const char *run_dir)
 	return pid > 0 && uv_kill((int)pid, 0) == UV_ESRCH;
 }
 
-void client_await_worker(const struct options *options)
+bool client_await_worker(const struct options *options)
 {
 	const struct instant until = wait_deadline(options->timeout);
 	struct client *client = NULL;
@@ -477,7 +482,10 @@ void client_await_worker(const struct options *options)
 	while (client_open(&client, options->run_dir, options->timeout, &error) == CODE_NOT_FOUND &&
 	       !has_guard_exited(options->run_dir) && wait_again(until, ASK_AGAIN_MS))
 		continue;
+	const bool answers = client != nullptr;
+
 	client_close(client);
+	return answers;
 }
 
 enum exit_code client_request(const struct options *options, const struct control_request *request)

@@ -26,7 +26,9 @@ enum code client_open(struct client **client, const char *run_dir, struct span l
 /* Checks that the daemon admits this user to the command socket. Fails as client_open does. */
 enum code client_check_commands(const char *run_dir, struct error *error);
 
-/* Restarts the client's time limit, with the duration `limit`. */
+/* These restart the client's time limit. client_extend adds a margin, in which the daemon can
+ * report its own timeout. */
+void client_limit(struct client *client, struct span limit);
 void client_extend(struct client *client, struct span limit);
 
 enum code client_send(struct client *client, const struct control_request *request,
@@ -58,8 +60,8 @@ enum exit_code client_fetch(const struct options *options, const struct control_
 enum exit_code(client_status)(const struct options *options, struct status **status);
 #define client_read_status client_status
 /* Waits, silently and for at most options->timeout, while the guard lives but no worker answers,
- * as in a reload. */
-void client_await_worker(const struct options *options);
+ * as in a reload. Returns whether a worker answers. */
+bool client_await_worker(const struct options *options);
 /* Sends a request that has one reply, prints the reply, and returns the exit code. */
 enum exit_code client_request(const struct options *options, const struct control_request *request);
 /* Sends `action` for a role or a node, with options->timeout; prints the reply and returns the exit

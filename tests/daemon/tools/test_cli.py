@@ -121,7 +121,7 @@ def test_a_subcommand_has_its_own_help(words):
 def test_version_names_version_and_protocol(words):
     result = failoverd(*words)
     assert result.code == DONE
-    assert result.out.startswith("failoverd ") and "(protocol 2.1)" in result.out
+    assert result.out.startswith("failoverd ") and "(protocol 2.2)" in result.out
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Connects the judgement of goals (proto/progress/progress.h) to the daemon: collects its inputs,
+ * and puts its result into JSON and words.
+ */
+#pragma once
+
+#include <cjson/cJSON.h>
+
+#include "proto/progress/progress.h"
+
+struct activities;
+struct status_sources;
+
+/* Updates this node's activities from its resources, at most a few times a second. */
+void progress_observe(struct activities *activities, const struct status_sources *from,
+                      struct instant now);
+struct goal_progress progress_judge(const struct status_sources *from, struct goal *goal,
+                                    struct instant now);
+/* Adds the object "progress". `name` is that of the goal's role, which the setup may lack. */
+void progress_add(cJSON *to, const struct status_sources *from, const char *name,
+                  const struct goal *goal, const struct goal_progress *progress);
