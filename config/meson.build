@@ -50,6 +50,7 @@ config_sources = files(
   'vip.c',
   'watchdog.c',
   'witness.c',
+  'xml.c',
 )
 config_lib = static_library('config', config_sources, override_options: small, c_args: sections,
   include_directories: root, dependencies: [proto, inih, sodium])

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Wherever a mistake could make a running node count as off, an agent is recognized by its metadata
- * as well as by its name, because a link or a script may hide the name. The metadata is not parsed
- * as XML, because warnings of the interpreter may be mixed in.
+ * as well as by its name, because a link or a script may hide the name.
  */
 #include "daemon/fence/dialect.h"
 
@@ -12,29 +11,9 @@
 #include "config/fence.h"
 #include "config/option.h"
 #include "config/text.h"
+#include "config/xml.h"
 
 /* --- the method */
-
-static const char BLANKS[] = " \t\r\n";
-
-/* Returns whether the XML tag from `tag` to `end` has the attribute name="value". */
-static bool has_attribute(const char *tag, const char *end, const char *name, const char *value)
-{
-	const size_t length = strlen(value);
-
-	for (const char *at = tag; at < end; at++) {
-		if (strchr(BLANKS, *at) == NULL || strncmp(at + 1, name, strlen(name)) != 0)
-			continue;
-		const char *rest = at + 1 + strlen(name);
-		rest += strspn(rest, BLANKS);
-		if (*rest != '=')
-			continue;
-		rest += 1 + strspn(rest + 1, BLANKS);
-		return (*rest == '"' || *rest == '\'') && strncmp(rest + 1, value, length) == 0 &&
-		       rest[1 + length] == *rest;
-	}
-	return false;
-}
 
 /* How each method is recognized in the metadata. The fence-agents library takes the agent's name
  * from the file name, so its agents are recognized by an option that no other agent has. `required`
@@ -43,22 +22,22 @@ static const struct sign {
 	enum fence_method method;
 	const char *element, *name, *flag;
 } signs[] = {
-    {FENCE_FABRIC, "<action", "on", "automatic"},
-    {FENCE_FABRIC, "<action", "on", "required"},
-    {FENCE_SBD, "<parameter", "sbd_path", NULL},
-    {FENCE_KDUMP, "<resource-agent", "fence_kdump", NULL},
-    {FENCE_CONDITION, "<parameter", "ping_targets", NULL},
+    {FENCE_FABRIC, "action", "on", "automatic"},
+    {FENCE_FABRIC, "action", "on", "required"},
+    {FENCE_SBD, "parameter", "sbd_path", NULL},
+    {FENCE_KDUMP, "resource-agent", "fence_kdump", NULL},
+    {FENCE_CONDITION, "parameter", "ping_targets", NULL},
 };
 
 static bool has_sign(const char *text, const struct sign *sign)
 {
-	for (const char *tag = text, *end; (tag = strstr(tag, sign->element)) != NULL; tag = end) {
-		end = tag + strcspn(tag, ">");
-		if (has_attribute(tag, end, "name", sign->name) &&
-		    (sign->flag == NULL || has_attribute(tag, end, sign->flag, "1") ||
-		     has_attribute(tag, end, sign->flag, "true")))
+	struct xml_piece rest = {text, text + strlen(text)};
+
+	for (struct xml_piece tag; xml_next_tag(&rest, &tag);)
+		if (xml_equals(xml_name(tag), sign->element) &&
+		    xml_equals(xml_attribute(tag, "name"), sign->name) &&
+		    (sign->flag == nullptr || xml_is_true(xml_attribute(tag, sign->flag))))
 			return true;
-	}
 	return false;
 }
 

@@ -19,6 +19,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/xml.h"
 #include "daemon/base/wall_clock.h"
 #include "daemon/vote_store/cell_store.h"
 #include "daemon/vote_store/s3_signature.h"
@@ -51,11 +52,11 @@ struct s3 {
 static void read_reason(const char *xml, char reason[REASON_BYTES])
 {
 	static const char letters[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
-	static const char element[] = "<Code>";
-	const char *at = strstr(xml, element);
+	struct xml_piece rest = {xml, xml + strlen(xml)}, tag;
 
-	at = at == NULL ? "" : at + strlen(element);
-	(void)snprintf(reason, REASON_BYTES, "%.*s", (int)strspn(at, letters), at);
+	while (xml_next_tag(&rest, &tag) && !xml_equals(xml_name(tag), "Code"))
+		continue;
+	(void)snprintf(reason, REASON_BYTES, "%.*s", (int)strspn(rest.at, letters), rest.at);
 }
 
 static enum code fail(const struct s3 *s3, struct error *error)

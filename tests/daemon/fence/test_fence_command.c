@@ -84,6 +84,11 @@ static const struct {
     {"<resource-agent name=\"fence_kdump\" shortdesc=\"\">", FENCE_KDUMP},
     {"<parameter name=\"ping_targets\">", FENCE_CONDITION},
     {"<longdesc>Like fence_kdump, with name=\"sbd_path\"</longdesc>", FENCE_POWER},
+    {"x.py:1: a <b isn't true\n<parameter name=\"sbd_path\">", FENCE_SBD},
+    {"<string>:1: if a <b + \"\n<resource-agent name=\"fence_kdump\">", FENCE_KDUMP},
+    {"<action help=\"a > b\" name=\"on\" automatic=\"1\"/>", FENCE_FABRIC},
+    {"<action help=\"x name='on' \" automatic=\"1\"/>", FENCE_POWER},
+    {"<!-- <parameter name=\"sbd_path\"> -->", FENCE_POWER},
     {"", FENCE_POWER},
 };
 
