@@ -187,8 +187,8 @@ static void parameter(struct pass *pass, unsigned line, const char *key, const c
 
 static void refuse_empty(struct pass *pass, unsigned line, const struct row *row)
 {
-	struct text expected;
-	text_clear(&expected);
+	char expected_bytes[CONFIG_LINE_BYTES];
+	struct text expected = text_begin(expected_bytes, sizeof expected_bytes);
 	row_add_value(row, &expected);
 	findings_error(pass->draft->findings, line,
 	               "the key '%s' has no value after the '='; expected: %s", row->key,
@@ -258,8 +258,8 @@ static void refuse_foreign(struct draft *draft, struct section *section, const s
 {
 	if (section->key_lines[row_index(row)] == 0)
 		return;
-	struct text owners;
-	text_clear(&owners);
+	char owners_bytes[CONFIG_LINE_BYTES];
+	struct text owners = text_begin(owners_bytes, sizeof owners_bytes);
 	for (enum resource_type i = 0; i < RESOURCE_TYPES; i++) {
 		if (!row_has_type(row, i))
 			continue;

@@ -81,8 +81,8 @@ static void keep(struct draft *draft, struct config_local local, const char *val
 	struct config *config = draft->config;
 	struct config_resource *resource = &config->resources[local.resource];
 	const struct config_resource for_all = *resource;
-	struct text text;
-	text_clear(&text);
+	char text_bytes[CONFIG_LINE_BYTES];
+	struct text text = text_begin(text_bytes, sizeof text_bytes);
 	const bool is_good = parse(config, &local, local.line, draft->findings, value) &&
 	                     field_format(schema_row(local.row), config, local.resource, &text);
 	*resource = for_all;

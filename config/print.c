@@ -5,6 +5,7 @@
  */
 #include "config/print.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -71,12 +72,13 @@ static void write_rest(struct printer *printer, const struct config *config, con
 static void write_value(struct printer *printer, const struct config *config, enum value_kind kind,
                         const char *name, const char *value)
 {
-	struct text redacted;
-	text_clear(&redacted);
+	char redacted_bytes[CONFIG_LINE_BYTES];
+	struct text redacted = text_begin(redacted_bytes, sizeof redacted_bytes);
 	const bool hides =
 	    printer->audience == FOR_OTHERS
 		? private_omit_from_value(kind, value, &redacted)
 		: printer->audience == FOR_READERS && redact_value(kind, name, value, &redacted);
+	assert(text_is_whole(&redacted));
 	write_rest(printer, config, value, hides ? redacted.bytes : NULL);
 }
 
@@ -95,14 +97,17 @@ static void write_probes(struct printer *printer, const struct config *config, u
 {
 	const struct config_probe *probe = NULL;
 	while ((probe = probe_next(config, resource, probe)) != NULL) {
-		struct text value, redacted;
-		text_clear(&value);
-		text_clear(&redacted);
+		char value_bytes[CONFIG_LINE_BYTES];
+		struct text value = text_begin(value_bytes, sizeof value_bytes);
+		char redacted_bytes[CONFIG_LINE_BYTES];
+		struct text redacted = text_begin(redacted_bytes, sizeof redacted_bytes);
 		probe_format(probe, &value);
+		assert(text_is_whole(&value));
 		const bool hides =
 		    printer->audience == FOR_OTHERS
 			? private_omit_from_probe(probe, &redacted)
 			: printer->audience == FOR_READERS && redact_probe(probe, &redacted);
+		assert(text_is_whole(&redacted));
 		write_text(printer, "probe");
 		write_rest(printer, config, value.bytes, hides ? redacted.bytes : NULL);
 	}
@@ -126,7 +131,8 @@ static void write_keys(struct printer *printer, const struct config *config, enu
 {
 	const struct row *row = NULL;
 	while ((row = row_next(kind, row)) != NULL) {
-		struct text value;
+		char value_bytes[CONFIG_LINE_BYTES];
+		struct text value = text_begin(value_bytes, sizeof value_bytes);
 		if (kind == SECTION_RESOURCE && !row_has_type(row, config->resources[index].type))
 			continue;
 		if (kind == SECTION_RESOURCE && is_idle(config, row, index))
@@ -143,9 +149,9 @@ static void write_keys(struct printer *printer, const struct config *config, enu
 			              &config->resources[index].parameters);
 			continue;
 		}
-		text_clear(&value);
 		if (!field_format(row, config, index, &value))
 			continue;
+		assert(text_is_whole(&value)); /* The digests must cover all of it. */
 		const char *usual = default_of(config, row, kind, index);
 		if (printer->omits_defaults && usual != NULL && strcmp(value.bytes, usual) == 0)
 			continue;
@@ -228,31 +234,22 @@ uint32_t digest_role(const struct config *config, uint8_t role, enum audience au
 	return (uint32_t)(digest_end(&hash) >> 32);
 }
 
-struct buffer {
-	char *out;
-	size_t size, length; /* `length` includes the text that did not fit */
-};
-
-static void buffer_write(void *context, const char *text, size_t length)
+static void write_to_text(void *text, const char *piece, size_t length)
 {
-	struct buffer *buffer = context;
-	if (buffer->length + length < buffer->size)
-		memcpy(buffer->out + buffer->length, text, length);
-	buffer->length += length;
+	text_add_part(text, piece, length);
 }
 
 enum code config_print(const struct config *config, char *out, size_t size, size_t *length,
                        struct error *error)
 {
-	struct buffer buffer = {.out = out, .size = size};
-	config_write(config, &(struct printer){.write = buffer_write, .context = &buffer});
-	if (buffer.length >= size)
+	struct text text = text_begin(out, size);
+	config_write(config, &(struct printer){.write = write_to_text, .context = &text});
+	if (!text_is_whole(&text))
 		return error_set(error, CODE_TOO_LARGE,
 		                 "the printed configuration has %zu bytes, and does not fit into "
 		                 "the output buffer of %zu bytes",
-		                 buffer.length, size);
-	out[buffer.length] = '\0';
-	*length = buffer.length;
+		                 text.wanted, size);
+	*length = text.length;
 	return CODE_OK;
 }
 

@@ -35,8 +35,8 @@ static bool add_words(const struct command *words,
 	bool has_secret = false;
 	search(&copy, (struct secret_finder){redaction_mark, &redaction});
 	for (size_t at = 0; at < copy.length; at += strlen(copy.words + at) + 1) {
-		struct text word;
-		text_clear(&word);
+		char word_bytes[CONFIG_LINE_BYTES];
+		struct text word = text_begin(word_bytes, sizeof word_bytes);
 		const bool hides = add_unmarked(&redaction, at, strlen(copy.words + at), &word);
 		text_add(out, at > 0 ? " " : "");
 		if (hides && strpbrk(word.bytes, " \t") == NULL)
@@ -50,9 +50,9 @@ static bool add_words(const struct command *words,
 
 static bool add_parameter(const char *name, const char *value, struct text *out)
 {
-	struct text copy;
+	char copy_bytes[CONFIG_LINE_BYTES];
+	struct text copy = text_begin(copy_bytes, sizeof copy_bytes);
 	struct redaction redaction = {.text = copy.bytes};
-	text_clear(&copy);
 	text_add(&copy, value);
 	secrets_in_value(name, strlen(name), copy.bytes,
 	                 (struct secret_finder){redaction_mark, &redaction});

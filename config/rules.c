@@ -9,7 +9,8 @@
 #include "config/config.h"
 #include "config/probe.h"
 #include "config/resource_type.h"
-#include "config/text.h"
+#include "proto/base/count.h"
+#include "proto/explain/template.h"
 
 struct trial {
 	const struct rule *rule;
@@ -81,34 +82,27 @@ static unsigned blamed_line(struct trial *trial)
 }
 
 /* Writes the rule's sentence with {a}, {b}, {x}, {y} and {z} filled in. */
-static void fill(const struct trial *trial, const struct evidence *evidence, struct text *out)
+static void fill(const struct trial *trial, const struct evidence *evidence,
+                 char out[CONFIG_LINE_BYTES])
 {
-	char title[SECTION_TITLE_BYTES];
-	text_clear(out);
-	for (const char *at = trial->rule->sentence; *at != '\0'; at++) {
-		if (*at != '{') {
-			const size_t length = strcspn(at, "{");
-			text_add_part(out, at, length);
-			at += length - 1;
-			continue;
-		}
-		char slot = at[1];
-		at += 2;
-		if (slot == 'a' || slot == 'b') {
-			draft_title(trial->on.draft, slot == 'a' ? trial->on.a : trial->on.b,
-			            title);
-			text_add(out, title);
-		} else {
-			text_add(out, evidence->text[slot - 'x']);
-		}
-	}
+	char a[SECTION_TITLE_BYTES] = "", b[SECTION_TITLE_BYTES] = "";
+	const struct template_part parts[] = {{"{a}", a},
+	                                      {"{b}", b},
+	                                      {"{x}", evidence->text[0]},
+	                                      {"{y}", evidence->text[1]},
+	                                      {"{z}", evidence->text[2]}};
+	if (trial->on.a != nullptr)
+		draft_title(trial->on.draft, trial->on.a, a);
+	if (trial->on.b != nullptr)
+		draft_title(trial->on.draft, trial->on.b, b);
+	template_expand(trial->rule->sentence, parts, COUNT_OF(parts), out, CONFIG_LINE_BYTES);
 }
 
 static void try_rule(struct trial *trial, const struct section *a, const struct section *b)
 {
 	struct findings *findings = trial->on.draft->findings;
 	struct evidence evidence;
-	struct text sentence;
+	char sentence[CONFIG_LINE_BYTES];
 	trial->on.a = a;
 	trial->on.b = b;
 	if (!can_be_tried(trial))
@@ -117,11 +111,11 @@ static void try_rule(struct trial *trial, const struct section *a, const struct 
 		*evidence.text[i] = '\0';
 	if (!trial->rule->is_broken(&trial->on, &evidence))
 		return;
-	fill(trial, &evidence, &sentence);
+	fill(trial, &evidence, sentence);
 	if ((trial->rule->traits & RULE_ERROR) != 0)
-		findings_error(findings, blamed_line(trial), "%s", sentence.bytes);
+		findings_error(findings, blamed_line(trial), "%s", sentence);
 	else
-		findings_warning(findings, blamed_line(trial), "%s", sentence.bytes);
+		findings_warning(findings, blamed_line(trial), "%s", sentence);
 }
 
 /* Returns true if the section is valid and of one of `kinds`. `only` restricts resources to one

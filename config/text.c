@@ -1,26 +1,71 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Appends to a bounded line, and sanitizes untrusted text.
+ * Appends to a bounded text, and sanitizes untrusted text.
  */
 #include "config/text.h"
 
 #include <assert.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
+struct text text_begin(char *bytes, size_t size)
+{
+	*bytes = '\0';
+	return text_continue(bytes, size);
+}
+
+struct text text_continue(char *bytes, size_t size)
+{
+	const size_t length = strlen(bytes);
+
+	assert(length < size);
+	return (struct text){.bytes = bytes, .size = size, .length = length, .wanted = length};
+}
+
+bool text_is_whole(const struct text *text)
+{
+	return text->length == text->wanted;
+}
+
 void text_clear(struct text *text)
 {
-	text->length = 0;
-	*text->bytes = '\0';
+	*text = text_begin(text->bytes, text->size);
+}
+
+/* Accounts for `length` more bytes, and returns how many of them fit. */
+static size_t extend(struct text *text, size_t length)
+{
+	assert(text->length < text->size);
+	const size_t room = text->size - 1 - text->length, taken = length < room ? length : room;
+
+	text->wanted += length;
+	text->length += taken;
+	text->bytes[text->length] = '\0';
+	return taken;
 }
 
 void text_add_part(struct text *text, const char *piece, size_t length)
 {
-	assert(text->length + length < sizeof text->bytes);
-	memcpy(text->bytes + text->length, piece, length);
-	text->length += length;
-	text->bytes[text->length] = '\0';
+	char *end = text->bytes + text->length;
+
+	memcpy(end, piece, extend(text, length));
+}
+
+void text_format_list(struct text *text, const char *format, va_list arguments)
+{
+	const int length =
+	    vsnprintf(text->bytes + text->length, text->size - text->length, format, arguments);
+
+	(void)extend(text, length < 0 ? 0 : (size_t)length);
+}
+
+void text_format(struct text *text, const char *format, ...)
+{
+	va_list arguments;
+
+	va_start(arguments, format);
+	text_format_list(text, format, arguments);
+	va_end(arguments);
 }
 
 void text_add(struct text *text, const char *piece)
@@ -42,12 +87,11 @@ void text_add_item(struct text *text, size_t start, const char *item)
 
 void text_append(char *out, size_t size, const char *format, ...)
 {
-	const size_t used = strlen(out);
+	struct text text = text_continue(out, size);
 	va_list arguments;
 
-	assert(used < size);
 	va_start(arguments, format);
-	(void)vsnprintf(out + used, size - used, format, arguments);
+	text_format_list(&text, format, arguments);
 	va_end(arguments);
 }
 

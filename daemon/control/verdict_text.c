@@ -8,6 +8,8 @@
 #include <string.h>
 
 #include "config/print.h"
+#include "proto/base/count.h"
+#include "proto/explain/template.h"
 #include "proto/policy/request.h"
 
 struct words {
@@ -286,46 +288,21 @@ static const char *template_of(enum verdict verdict, const struct answer_about *
 	return refused[verdict];
 }
 
-/* Returns the value of the placeholder at `at`, and sets *length to the placeholder's length.
- * Returns NULL if no placeholder is there. */
-static const char *word_at(const char *at, const struct words *words, size_t *length)
+static void expand(const char *template, const struct words *words, char out[ANSWER_TEXT_BYTES])
 {
-	const struct {
-		const char *place;
-		const char *word;
-	} places[] = {
-	    {"{role}", words->role},     {"{other}", words->other},
-	    {"{target}", words->target}, {"{why}", words->why},
-	    {"{limit}", words->limit},   {"{name}", words->name},
-	    {"{copies}", words->copies}, {"{duration}", words->duration},
+	const struct template_part parts[] = {
+	    {"{role}", words->role},
+	    {"{other}", words->other},
+	    {"{target}", words->target},
+	    {"{why}", words->why},
+	    {"{limit}", words->limit},
+	    {"{name}", words->name},
+	    {"{copies}", words->copies != nullptr ? words->copies : ""},
+	    {"{duration}", words->duration},
 	    {"{asked}", words->asked},
 	};
 
-	for (size_t i = 0; i < sizeof places / sizeof places[0]; i++) {
-		*length = strlen(places[i].place);
-		if (strncmp(at, places[i].place, *length) == 0)
-			return places[i].word;
-	}
-	return NULL;
-}
-
-static void expand(const char *template, const struct words *words, char out[ANSWER_TEXT_BYTES])
-{
-	size_t used = 0;
-
-	while (*template != '\0' && used < ANSWER_TEXT_BYTES - 1) {
-		size_t length = 1;
-		const char *word = word_at(template, words, &length);
-
-		if (word == NULL) {
-			out[used++] = *template ++;
-			continue;
-		}
-		(void)snprintf(out + used, ANSWER_TEXT_BYTES - used, "%s", word);
-		used += strlen(out + used);
-		template += length;
-	}
-	out[used] = '\0';
+	template_expand(template, parts, COUNT_OF(parts), out, ANSWER_TEXT_BYTES);
 }
 
 void verdict_text(const struct setup *setup, const struct answer_about *about,

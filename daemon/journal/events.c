@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/text.h"
 #include "daemon/base/version.h"
 #include "daemon/journal/dates.h"
 #include "daemon/platform/platform.h"
@@ -27,12 +28,12 @@ enum { NS_PER_MS = 1000000 };
 __attribute__((format(__printf__, 2, 3))) static void add_item(struct journal_entry *entry,
                                                                const char *format, ...)
 {
-	size_t used = strlen(entry->text);
+	struct text text = text_continue(entry->text, sizeof entry->text);
 	va_list arguments;
-	if (entry->text[used - 1] != ':' && used + 1 < sizeof entry->text)
-		entry->text[used++] = ',';
+	if (text.bytes[text.length - 1] != ':')
+		text_add_char(&text, ',');
 	va_start(arguments, format);
-	(void)vsnprintf(entry->text + used, sizeof entry->text - used, format, arguments);
+	text_format_list(&text, format, arguments);
 	va_end(arguments);
 }
 

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/text.h"
 #include "daemon/base/control_request.h"
 #include "daemon/base/json.h"
 #include "daemon/base/version.h"
@@ -72,8 +73,6 @@ static unsigned count_silent(const struct cluster_sources *from, struct instant 
 static void add_mismatch(const struct cluster_sources *from, struct instant now,
                          char reason[VIEW_REASON_BYTES])
 {
-	const size_t used = strlen(reason);
-
 	for (uint8_t i = 0; i < from->setup->member_count; i++) {
 		const enum refusal mismatch = admission_mismatch(from->admission, i, now);
 		struct peer_view view;
@@ -81,9 +80,8 @@ static void add_mismatch(const struct cluster_sources *from, struct instant now,
 		member_view_peer(from->member, i, now, &view);
 		if (view.heard || mismatch == REFUSAL_NONE)
 			continue;
-		(void)snprintf(reason + used, VIEW_REASON_BYTES - used,
-		               "; datagrams of %s are refused (%s)", from->setup->members[i].name,
-		               refusal_advice(mismatch));
+		text_append(reason, VIEW_REASON_BYTES, "; datagrams of %s are refused (%s)",
+		            from->setup->members[i].name, refusal_advice(mismatch));
 		return;
 	}
 }

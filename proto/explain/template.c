@@ -12,6 +12,7 @@ void template_expand(const char *text, const struct template_part *parts, size_t
                      size_t size)
 {
 	size_t used = 0;
+	*out = '\0';
 	while (*text != '\0' && used < size) {
 		const int plain = (int)strcspn(text, "{");
 		const char *next = text + plain, *value = "";

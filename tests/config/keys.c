@@ -62,7 +62,8 @@ static void row_add_facts(const struct row *row, enum resource_type type, struct
 
 static void print_row(const struct row *row, const char *word, enum resource_type type)
 {
-	struct text facts;
+	char facts_bytes[CONFIG_LINE_BYTES];
+	struct text facts = text_begin(facts_bytes, sizeof facts_bytes);
 	text_clear(&facts);
 	row_add_facts(row, type, &facts);
 	print_sections(row);

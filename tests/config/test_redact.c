@@ -181,7 +181,8 @@ static const struct {
 START_TEST(a_command_is_shown_without_its_secrets)
 {
 	const char *expected = commands[_i].shown;
-	struct text shown;
+	char shown_bytes[CONFIG_LINE_BYTES];
+	struct text shown = text_begin(shown_bytes, sizeof shown_bytes);
 
 	text_clear(&shown);
 	const bool has_secret = redact_value(VALUE_COMMAND, "", commands[_i].command, &shown);

@@ -171,7 +171,8 @@ START_TEST(command_is_split_into_words_like_by_a_shell_without_expansion)
 {
 	struct error error;
 	struct command command, again;
-	struct text text;
+	char text_bytes[CONFIG_LINE_BYTES];
+	struct text text = text_begin(text_bytes, sizeof text_bytes);
 	ck_assert_int_eq(value_command(commands[_i].text, &command, &error), CODE_OK);
 	ck_assert_uint_eq(command.word_count, commands[_i].count);
 	ck_assert(same_words(&command, commands[_i].words));
@@ -312,7 +313,8 @@ START_TEST(random_commands_survive_printing)
 	struct random random = {.state = (uint64_t)_i};
 	for (int round = 0; round < 200; round++) {
 		struct command command = {.word_count = 2, .length = 3}, again;
-		struct text text;
+		char text_bytes[CONFIG_LINE_BYTES];
+		struct text text = text_begin(text_bytes, sizeof text_bytes);
 		memcpy(command.words, "/", 2);
 		for (uint64_t length = random_upto(&random, 11); length > 1; length--)
 			command.words[command.length++ - 1] =

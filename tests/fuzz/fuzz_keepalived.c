@@ -41,9 +41,10 @@ static const char *end_of_row(const char *row)
 /* Returns whether the remarks hide a part of this line, because that part may be a secret. */
 static bool is_hidden(const struct keepalived *import, unsigned host, const struct block *line)
 {
-	struct text place = {0};
+	char place_bytes[CONFIG_LINE_BYTES];
+	struct text place = text_begin(place_bytes, sizeof place_bytes);
 	keepalived_place(&import->sources[import->hosts[host].source], line->line, &place);
-	text_append(place.bytes, sizeof place.bytes, ":");
+	text_format(&place, ":");
 	for (const char *row = import->sheet.remarks; (row = strstr(row, place.bytes)) != NULL;
 	     row++) {
 		const char *mark = strstr(row, "(hidden)");

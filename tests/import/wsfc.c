@@ -347,7 +347,8 @@ END_TEST
 START_TEST(names_are_literal_for_powershell)
 {
 	static const char *const refused[] = {"", "a*", "a?", "[a]", "a\nb", "it\xe2\x80\x99s"};
-	struct text text;
+	char text_bytes[CONFIG_LINE_BYTES];
+	struct text text = text_begin(text_bytes, sizeof text_bytes);
 	for (size_t i = 0; i < sizeof refused / sizeof *refused; i++)
 		ck_assert(!powershell_quote(refused[i], &text));
 	ck_assert(powershell_quote("Datentr\xc3\xa4ger; \"$a\" 'b", &text));

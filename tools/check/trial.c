@@ -336,7 +336,8 @@ static void try_ping(struct check *check, const struct config_resource *resource
 	struct program_result result = {.text = output, .size = sizeof output - 1};
 	struct check_subject on = {.check = check, .resource = resource->name};
 	struct config_resource anywhere = *resource;
-	struct text words = {0};
+	char words_bytes[CONFIG_LINE_BYTES];
+	struct text words = text_begin(words_bytes, sizeof words_bytes);
 	struct command command;
 	struct user user;
 	struct error error;

@@ -249,8 +249,8 @@ const struct account *probe_account(struct account *account, const struct resour
 
 struct excerpt probe_name(const struct config_probe *probe)
 {
-	struct text text;
-	text_clear(&text);
+	char text_bytes[CONFIG_LINE_BYTES];
+	struct text text = text_begin(text_bytes, sizeof text_bytes);
 	(void)redact_probe(probe, &text);
 	return excerpt_of(text.bytes);
 }

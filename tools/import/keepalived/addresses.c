@@ -268,7 +268,8 @@ void address_write(struct keepalived *import, const struct keepalived_role *role
                    const struct part *part)
 {
 	struct sheet *sheet = &import->sheet;
-	struct text list = {0};
+	char list_bytes[CONFIG_LINE_BYTES];
+	struct text list = text_begin(list_bytes, sizeof list_bytes);
 	bool has_lengths = true;
 	char network[NETWORK_BYTES];
 	const char *values[MEMBERS_MAX], *tracked = role->tracked[role->nodes[0]];

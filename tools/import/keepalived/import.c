@@ -386,7 +386,8 @@ static void name_place(const struct keepalived *import, unsigned source, struct 
 {
 	const struct keepalived_host *last =
 	    &import->hosts[import->host_count - (import->host_count > 0)];
-	struct text place = {0};
+	char place_bytes[CONFIG_LINE_BYTES];
+	struct text place = text_begin(place_bytes, sizeof place_bytes);
 	if (last->is_broken)
 		keepalived_place(&import->sources[source], last->tree.last_line, &place);
 	(void)error_wrap(error, "%.320s",

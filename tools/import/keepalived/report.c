@@ -294,7 +294,8 @@ static bool hide_secret(struct text *row, size_t from)
 	char *secret = find_secret(row->bytes + from);
 	if (secret != NULL && secret[strspn(secret, "\"] \t\r")] != '\0') {
 		*secret = '\0';
-		text_append(row->bytes, sizeof row->bytes, " (hidden)");
+		*row = text_continue(row->bytes, row->size);
+		text_format(row, " (hidden)");
 	}
 	return secret != NULL;
 }
@@ -332,14 +333,13 @@ void keepalived_place(const struct keepalived_source *source, unsigned line, str
 	struct keepalived_origin origin = {0, 1, source->path};
 	for (unsigned i = 0; i < source->origin_count && source->origins[i].from <= line; i++)
 		origin = source->origins[i];
-	text_append(row->bytes, sizeof row->bytes, "%.300s:%u", origin.path,
-	            origin.line + line - origin.from);
+	text_format(row, "%.300s:%u", origin.path, origin.line + line - origin.from);
 }
 
 static void begin_row(const struct keepalived_source *source, unsigned line, struct text *row)
 {
 	keepalived_place(source, line, row);
-	text_append(row->bytes, sizeof row->bytes, ":");
+	text_format(row, ":");
 }
 
 static void write_row(struct report *report, const char *why, struct text *row)
@@ -359,15 +359,16 @@ static void write_row(struct report *report, const char *why, struct text *row)
 static void write_line(struct report *report, const struct keepalived_source *source,
                        const struct block *line, const char *why)
 {
-	struct text row = {0};
+	char row_bytes[CONFIG_LINE_BYTES];
+	struct text row = text_begin(row_bytes, sizeof row_bytes);
 	begin_row(source, line->line, &row);
-	const size_t words = strlen(row.bytes);
+	const size_t words = row.length;
 	for (unsigned i = 0; i < line->word_count; i++) {
 		const struct word *word = &line->words[i];
 		const bool is_rest = line->words[0].is_used && !word->is_used;
 		const char *quote =
 		    strchr(word->text, ' ') != NULL || *word->text == '\0' ? "\"" : "";
-		if (strlen(row.bytes) + 2 * WORD_LENGTH > sizeof row.bytes) {
+		if (row.length + 2 * WORD_LENGTH > row.size) {
 			if (hide_secret(&row, words)) {
 				write_row(report, why, &row);
 				return;
@@ -376,9 +377,8 @@ static void write_line(struct report *report, const struct keepalived_source *so
 			text_clear(&row);
 			begin_row(source, line->line, &row);
 		}
-		text_append(row.bytes, sizeof row.bytes, " %s%s%.*s%s%s",
-		            is_rest && word[-1].is_used ? "[" : "", quote, WORD_LENGTH, word->text,
-		            quote,
+		text_format(&row, " %s%s%.*s%s%s", is_rest && word[-1].is_used ? "[" : "", quote,
+		            WORD_LENGTH, word->text, quote,
 		            is_rest && (i + 1 == line->word_count || word[1].is_used) ? "]" : "");
 	}
 	(void)hide_secret(&row, words);
@@ -413,12 +413,13 @@ static void write_unread(struct report *report, unsigned index)
 	const char *at = source->text;
 	for (unsigned line = 0; *at != '\0'; line++) {
 		const size_t length = strcspn(at, "\n"), blanks = strspn(at, " \t");
-		struct text row = {0};
+		char row_bytes[CONFIG_LINE_BYTES];
+		struct text row = text_begin(row_bytes, sizeof row_bytes);
 		if (report->import->uses[index][line] == LINE_PASSED_OVER) {
 			begin_row(source, line, &row);
-			const size_t words = strlen(row.bytes);
-			text_append(
-			    row.bytes, sizeof row.bytes, " %.*s",
+			const size_t words = row.length;
+			text_format(
+			    &row, " %.*s",
 			    (int)(length - blanks < WORD_LENGTH ? length - blanks : WORD_LENGTH),
 			    at + blanks);
 			(void)hide_secret(&row, words);

@@ -264,7 +264,8 @@ static void write_sections(struct keepalived *import, const struct keepalived_ro
 	                               const struct part *) = {
 	    [PART_ADDRESS] = address_write, [PART_ROUTE] = route_write, [PART_CHECK] = check_write};
 	struct sheet *sheet = &import->sheet;
-	struct text list = {0};
+	char list_bytes[CONFIG_LINE_BYTES];
+	struct text list = text_begin(list_bytes, sizeof list_bytes);
 	sheet_gap(sheet);
 	for (unsigned turn = 0; turn <= role->instance_count; turn++)
 		for (unsigned i = 0; i < role->node_count; i++)

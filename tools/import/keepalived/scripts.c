@@ -80,7 +80,8 @@ void script_write(struct keepalived *import, const struct keepalived_role *role,
 {
 	char hosts[LIST_BYTES], some[LIST_BYTES + 2 * CONFIG_COMMAND_BYTES];
 	struct command command;
-	struct text text = {0};
+	char text_bytes[CONFIG_LINE_BYTES];
+	struct text text = text_begin(text_bytes, sizeof text_bytes);
 	list_hosts(import, part->hosts, "|", hosts);
 	(void)snprintf(some, sizeof some, "case $FAILOVERD_NODE in %s) (%s);; esac", hosts, script);
 	if (make_command(part->hosts == role->hosts ? script : some, &command) &&
@@ -287,7 +288,8 @@ static void add_notify(struct adapter *to, unsigned turn, size_t kind)
 void notify_write(struct keepalived *import, const struct keepalived_role *role)
 {
 	struct adapter to = {.import = import, .role = role};
-	struct text text = {0};
+	char text_bytes[CONFIG_LINE_BYTES];
+	struct text text = text_begin(text_bytes, sizeof text_bytes);
 	to.is_whole = add_word(&to.command, ADAPTER);
 	for (unsigned i = 0; i < (role->instance_count + 1) * NOTIFIES; i++)
 		add_notify(&to, i / NOTIFIES, i % NOTIFIES);

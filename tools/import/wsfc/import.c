@@ -313,7 +313,8 @@ static void name_parts(struct import *import, struct wsfc_role *role)
 
 static void write_role_nodes(struct import *import, const struct wsfc_role *role)
 {
-	struct text list = {0};
+	char list_bytes[CONFIG_LINE_BYTES];
+	struct text list = text_begin(list_bytes, sizeof list_bytes);
 	const char *preferred = role->group->owners;
 	for (unsigned i = 0; i < role->node_count; i++)
 		text_add_item(&list, 0, role->nodes[i]->name);
@@ -351,7 +352,8 @@ static bool is_order(const struct wsfc_role *role, const char *needs)
 
 static void write_resources(struct import *import, const struct wsfc_role *role)
 {
-	struct text list = {0};
+	char list_bytes[CONFIG_LINE_BYTES];
+	struct text list = text_begin(list_bytes, sizeof list_bytes);
 	if (role->follow != NULL)
 		text_add(&list, role->follow);
 	for (unsigned i = 0; i < role->part_count; i++) {
@@ -427,7 +429,8 @@ static bool are_apart(const struct wsfc_object *one, const struct wsfc_object *o
 
 static void write_apart(struct import *import, const struct wsfc_role *role)
 {
-	struct text list = {0};
+	char list_bytes[CONFIG_LINE_BYTES];
+	struct text list = text_begin(list_bytes, sizeof list_bytes);
 	const bool is_enforced = wsfc_number(import->wsfc->cluster.settings,
 	                                     "ClusterEnforcedAntiAffinity", NULL, 0) != 0;
 	for (unsigned i = 0; i < import->role_count; i++) {

@@ -131,7 +131,8 @@ static void write_key(struct sheet *sheet, const char *name)
 static void write_addresses(struct import *import, const struct import_node *node,
                             const struct networks *networks)
 {
-	struct text list = {0};
+	char list_bytes[CONFIG_LINE_BYTES];
+	struct text list = text_begin(list_bytes, sizeof list_bytes);
 	char address[ADDRESS_TEXT_BYTES];
 	unsigned count = 0;
 	for (unsigned i = 0; i < networks->count && count < PATHS_MAX; i++) {
@@ -219,7 +220,8 @@ static void write_share(struct import *import, const char *share)
 {
 	struct sheet *sheet = &import->sheet;
 	char host[NAME_BYTES], wanted[CONFIG_PATH_BYTES + 1] = "", path[CONFIG_PATH_BYTES];
-	struct text quoted;
+	char quoted_bytes[CONFIG_LINE_BYTES];
+	struct text quoted = text_begin(quoted_bytes, sizeof quoted_bytes);
 	text_append(wanted, sizeof wanted, "%s%sfailoverd", share,
 	            share[strlen(share) - 1] == '\\' ? "" : "\\");
 	const bool is_known = value_path(wanted, path, NULL) == CODE_OK && sheet_can_hold(wanted) &&

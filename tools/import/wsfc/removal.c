@@ -110,7 +110,8 @@ bool powershell_quote(const char *name, struct text *out)
 
 static void write_command(struct sheet *sheet, const char *cmdlet, const char *name)
 {
-	struct text quoted;
+	char quoted_bytes[CONFIG_LINE_BYTES];
+	struct text quoted = text_begin(quoted_bytes, sizeof quoted_bytes);
 	if (powershell_quote(name, &quoted))
 		sheet_verbatim(sheet, "  %s -Name %s%s", cmdlet, quoted.bytes,
 		               strstr(cmdlet, "Remove") != NULL ? " -Force" : "");

@@ -266,7 +266,8 @@ static void write_address(struct import *import, const struct wsfc_role *role,
 	const unsigned bits = prefix_of(import, part);
 	const bool is_alone = bits_of(wsfc_text(part->source->parameters, "SubnetMask")) == BITS_V4;
 	char network[NETWORK_BYTES];
-	struct text list = {0};
+	char list_bytes[CONFIG_LINE_BYTES];
+	struct text list = text_begin(list_bytes, sizeof list_bytes);
 	struct address address;
 	const bool is_ipv4 = add_address(import, part, &list, &address);
 	sheet_key(sheet, "type", "vip");
@@ -308,7 +309,8 @@ void follow_write(struct import *import, const struct wsfc_role *role)
 {
 	enum { ADDRESSES_MAX = 32 }; /* as many as fit into a line */
 	struct sheet *sheet = &import->sheet;
-	struct text list = {0};
+	char list_bytes[CONFIG_LINE_BYTES];
+	struct text list = text_begin(list_bytes, sizeof list_bytes);
 	struct address address;
 	sheet_gap(sheet);
 	sheet_section(sheet, "resource", role->follow);
@@ -478,7 +480,8 @@ static void write_process(struct import *import, const struct part *part)
 	const struct wsfc_setting *parameters = part->source->parameters;
 	const char *directory = wsfc_text(parameters, "CurrentDirectory");
 	struct command command, again;
-	struct text text = {0};
+	char text_bytes[CONFIG_LINE_BYTES];
+	struct text text = text_begin(text_bytes, sizeof text_bytes);
 	char path[CONFIG_PATH_BYTES];
 	sheet_key(sheet, "type", "process");
 	const bool is_valid = command_line_read(wsfc_text(parameters, "CommandLine"), &command) &&
@@ -500,7 +503,8 @@ static void write_start_parameters(struct sheet *sheet, const struct wsfc_settin
 	const char *given = wsfc_text(parameters, "StartupParameters");
 	struct command words;
 	struct error doubt;
-	struct text text = {0};
+	char text_bytes[CONFIG_LINE_BYTES];
+	struct text text = text_begin(text_bytes, sizeof text_bytes);
 	if (given[strspn(given, " \t")] == '\0')
 		return;
 	const bool is_valid = command_line_read(given, &words) && command_format(&words, &text) &&
