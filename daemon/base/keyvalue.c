@@ -8,6 +8,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/text.h"
+#include "daemon/base/buffer.h"
+#include "daemon/base/cleanup.h"
+
 static const char LAST_LINE[] = "end";
 static const char DIGITS[] = "0123456789abcdef";
 
@@ -19,32 +23,19 @@ union number {
 	uint64_t u64;
 };
 
-struct output {
-	char *bytes;
-	size_t size, length;
-};
-
-static void put(struct output *text, const char *bytes, size_t length)
-{
-	if (text->length + length < text->size)
-		memcpy(text->bytes + text->length, bytes, length);
-	/* grows even without room, so that the caller detects an overflow */
-	text->length += length;
-}
-
 /* Escapes by hand, because printf would take longer than the kernel takes to add an IP address. */
-static void put_escaped(struct output *text, const uint8_t *bytes, size_t length)
+static void put_escaped(struct text *text, const uint8_t *bytes, size_t length)
 {
 	for (size_t i = 0; i < length; i++) {
 		const char escaped[] = {'%', DIGITS[bytes[i] >> 4], DIGITS[bytes[i] & 0xf]};
 		if (bytes[i] > ' ' && bytes[i] < 0x7f && bytes[i] != '%')
-			put(text, (const char *)&bytes[i], 1);
+			text_add_part(text, (const char *)&bytes[i], 1);
 		else
-			put(text, escaped, sizeof escaped);
+			text_add_part(text, escaped, sizeof escaped);
 	}
 }
 
-static void put_number(struct output *text, uint64_t number)
+static void put_number(struct text *text, uint64_t number)
 {
 	char digits[sizeof "18446744073709551615"];
 	size_t first = sizeof digits;
@@ -52,7 +43,7 @@ static void put_number(struct output *text, uint64_t number)
 		digits[--first] = DIGITS[number % 10];
 		number /= 10;
 	} while (number > 0);
-	put(text, digits + first, sizeof digits - first);
+	text_add_part(text, digits + first, sizeof digits - first);
 }
 
 static uint64_t get_number(const void *place, size_t size)
@@ -70,28 +61,65 @@ static size_t used_bytes(const uint8_t *bytes, size_t size)
 	return size;
 }
 
+static void put_hex(struct text *text, const uint8_t *bytes, size_t length)
+{
+	for (size_t i = 0; i < length; i++) {
+		text_add_char(text, DIGITS[bytes[i] >> 4]);
+		text_add_char(text, DIGITS[bytes[i] & 0xf]);
+	}
+}
+
+static void put_value(struct text *text, const struct keyvalue_field *field, const void *object)
+{
+	const uint8_t *place = (const uint8_t *)object + field->offset;
+	if (field->type == KEYVALUE_TEXT)
+		put_escaped(text, place, strnlen((const char *)place, field->size));
+	else if (field->type == KEYVALUE_BYTES)
+		put_escaped(text, place, used_bytes(place, field->size));
+	else if (field->type == KEYVALUE_HEX)
+		put_hex(text, place, field->size);
+	else
+		put_number(text, get_number(place, field->size));
+}
+
+static void put_row(struct text *text, const struct keyvalue_format *format, const void *object)
+{
+	for (size_t i = 0; i < format->count; i++) {
+		text_add(text, i > 0 ? " " : "");
+		put_value(text, &format->fields[i], object);
+	}
+}
+
+static void put_lines(struct text *text, const struct keyvalue_format *format, const void *object)
+{
+	text_add(text, format->header);
+	text_add_char(text, '\n');
+	for (size_t i = 0; i < format->count; i++) {
+		text_add(text, format->fields[i].key);
+		text_add_char(text, ' ');
+		put_value(text, &format->fields[i], object);
+		text_add_char(text, '\n');
+	}
+	text_add(text, LAST_LINE);
+}
+
 size_t keyvalue_write(const struct keyvalue_format *format, const void *object, char *out,
                       size_t size)
 {
-	struct output text = {.bytes = out, .size = size};
-	put(&text, format->header, strlen(format->header));
-	put(&text, "\n", 1);
-	for (size_t i = 0; i < format->count; i++) {
-		const struct keyvalue_field *field = &format->fields[i];
-		const uint8_t *place = (const uint8_t *)object + field->offset;
-		put(&text, field->key, strlen(field->key));
-		put(&text, " ", 1);
-		if (field->type == KEYVALUE_TEXT)
-			put_escaped(&text, place, strnlen((const char *)place, field->size));
-		else if (field->type == KEYVALUE_BYTES)
-			put_escaped(&text, place, used_bytes(place, field->size));
-		else
-			put_number(&text, get_number(place, field->size));
-		put(&text, "\n", 1);
-	}
-	put(&text, LAST_LINE, strlen(LAST_LINE));
-	put(&text, "\n", 1);
-	return text.length;
+	struct text text = text_begin(out, size);
+	(format->header == nullptr ? put_row : put_lines)(&text, format, object);
+	text_add_char(&text, '\n');
+	return text.wanted;
+}
+
+void keyvalue_add(const struct keyvalue_format *format, const void *object, struct buffer *out)
+{
+	const size_t size = keyvalue_write(format, object, &(char){0}, 1) + 1;
+	[[gnu::cleanup(cleanup_memory)]] char *text = malloc(size);
+	if (text == nullptr)
+		out->has_failed = true;
+	else
+		buffer_add_bytes(out, text, keyvalue_write(format, object, text, size));
 }
 
 static int hex_value(char c)
@@ -122,6 +150,15 @@ static bool read_escaped(const char *text, uint8_t *out, size_t size)
 	return true;
 }
 
+static bool read_hex(const char *text, uint8_t *out, size_t size)
+{
+	if (strspn(text, DIGITS) != 2 * size || text[2 * size] != '\0')
+		return false;
+	for (size_t i = 0; i < size; i++)
+		out[i] = (uint8_t)(hex_value(text[2 * i]) * 16 + hex_value(text[2 * i + 1]));
+	return true;
+}
+
 static bool read_number(const char *text, uint64_t most, uint64_t *number)
 {
 	char *end = NULL;
@@ -141,7 +178,11 @@ static bool read_field(const struct keyvalue_field *field, const char *value, vo
 	}
 	if (field->type == KEYVALUE_BYTES)
 		return read_escaped(value, place, field->size);
-	const uint64_t most = field->size < 8 ? (UINT64_C(1) << 8 * field->size) - 1 : INT64_MAX;
+	if (field->type == KEYVALUE_HEX)
+		return read_hex(value, place, field->size);
+	const uint64_t most = field->size < 8 ? (UINT64_C(1) << 8 * field->size) - 1
+	                      : field->type == KEYVALUE_SERIAL ? UINT64_MAX
+	                                                       : INT64_MAX;
 	uint64_t number;
 	if (!read_number(value, field->type == KEYVALUE_FLAG ? 1 : most, &number))
 		return false;
@@ -157,22 +198,37 @@ static bool read_field(const struct keyvalue_field *field, const char *value, vo
 	return true;
 }
 
-/* Returns the next line without its newline, or NULL if no line is left. */
-static char *cut_line(char **rest)
+/* Returns what comes before the next `separator` or the end, or NULL if nothing is left. */
+static char *cut(char **rest, char separator)
 {
-	char *line = *rest, *end = line == NULL ? NULL : strchr(line, '\n');
+	char *piece = *rest, *end = piece == NULL ? NULL : strchr(piece, separator);
 	if (end != NULL)
 		*end++ = '\0';
 	*rest = end;
-	return line;
+	return piece;
+}
+
+static bool read_row(const struct keyvalue_format *format, char *line, void *object)
+{
+	for (size_t i = 0; i < format->count; i++) {
+		const char *value = cut(&line, ' ');
+		if (value == nullptr)
+			return i >= format->required;
+		if (!read_field(&format->fields[i], value, object))
+			return false;
+	}
+	return true;
 }
 
 bool keyvalue_read(const struct keyvalue_format *format, char **text, void *object)
 {
-	char *line = cut_line(text);
+	char *line = cut(text, '\n');
+	/* A row without its newline may have been cut short. */
+	if (format->header == nullptr)
+		return *text != nullptr && read_row(format, line, object);
 	if (line == NULL || strcmp(line, format->header) != 0)
 		return false;
-	line = cut_line(text);
+	line = cut(text, '\n');
 	for (size_t i = 0; i < format->count; i++) {
 		const struct keyvalue_field *field = &format->fields[i];
 		const size_t length = strlen(field->key);
@@ -183,9 +239,9 @@ bool keyvalue_read(const struct keyvalue_format *format, char **text, void *obje
 			break;
 		if (!is_there || !read_field(field, line + length + 1, object))
 			return false;
-		line = cut_line(text);
+		line = cut(text, '\n');
 	}
 	while (line != NULL && strcmp(line, LAST_LINE) != 0)
-		line = cut_line(text);
+		line = cut(text, '\n');
 	return line != NULL;
 }

@@ -11,6 +11,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "daemon/base/cleanup.h"
+#include "daemon/base/keyvalue.h"
 #include "daemon/io/writer.h"
 #include "proto/member.h"
 
@@ -18,24 +20,22 @@ enum { FILE_DIGITS = 2 * sizeof(struct replication_secret) };
 
 static_assert(DRIVER_SECRET_BYTES == 2 * REPLICATION_SECRET_BYTES + 1, "the driver gets all of it");
 
+static const struct keyvalue_field field = {"secret", KEYVALUE_HEX, 0,
+                                            sizeof(struct replication_secret)};
+static const struct keyvalue_format row = {nullptr, &field, 1, 1};
+
 static void encode(void *context, struct buffer *content)
 {
 	const struct copy_secret *secret = context;
-	char digits[FILE_DIGITS + 1];
-	(void)sodium_bin2hex(digits, sizeof digits, (const uint8_t *)&secret->saved,
-	                     sizeof secret->saved);
-	buffer_add(content, "%s\n", digits);
+	keyvalue_add(&row, &secret->saved, content);
 }
 
 static bool load(struct copy_secret *secret)
 {
-	size_t length = 0;
-	char *line = writer_load(secret->file, FILE_DIGITS + 2, &length);
-	const bool is_whole = length == FILE_DIGITS + 1 &&
-	                      sodium_hex2bin((uint8_t *)&secret->saved, sizeof secret->saved, line,
-	                                     FILE_DIGITS, NULL, NULL, NULL) == 0;
-	free(line);
-	return is_whole;
+	[[gnu::cleanup(cleanup_memory)]] char *text =
+	    writer_load(secret->file, FILE_DIGITS + 1, nullptr);
+	char *rest = text;
+	return keyvalue_read(&row, &rest, &secret->saved);
 }
 
 static void format_text(struct copy_secret *secret)

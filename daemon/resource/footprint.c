@@ -7,19 +7,23 @@
  */
 #include "daemon/resource/footprint.h"
 
-#include <inttypes.h>
+#include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "config/digest.h"
+#include "config/text.h"
+#include "daemon/base/keyvalue.h"
 #include "daemon/io/file.h"
 #include "daemon/io/handover.h"
 #include "daemon/io/writer.h"
 #include "daemon/resource/run_record.h"
+#include "proto/base/count.h"
 
 enum {
-	LINE_BYTES = NAME_BYTES + 32 + FOOTPRINT_CONTAINERS_MAX * (CONTAINER_NAME_BYTES + 1),
+	CONTAINERS_BYTES = FOOTPRINT_CONTAINERS_MAX * (CONTAINER_NAME_BYTES + 1) + 1,
+	LINE_BYTES = NAME_BYTES + 32 + 3 * CONTAINERS_BYTES, /* an escaped byte takes three */
 	FILE_BYTES = CONFIG_RESOURCES_MAX * LINE_BYTES,
 	HOST_CONTAINERS_MAX = 1024,
 	/* A stop may seem to succeed while the engine does not answer yet, so one is no proof. */
@@ -120,6 +124,22 @@ bool footprint_is_stopped_by_other(const struct footprints *footprints,
 
 /* --- the file and the hand-over record */
 
+/* A line of the file. */
+struct line {
+	char name[NAME_BYTES];
+	uint64_t digest;
+	char work;
+	char containers[CONTAINERS_BYTES]; /* separated by blanks */
+};
+
+static const struct keyvalue_field fields[] = {
+    {"name", KEYVALUE_TEXT, offsetof(struct line, name), NAME_BYTES},
+    {"digest", KEYVALUE_HEX, offsetof(struct line, digest), 8},
+    {"work", KEYVALUE_BYTES, offsetof(struct line, work), 1},
+    {"containers", KEYVALUE_TEXT, offsetof(struct line, containers), CONTAINERS_BYTES},
+};
+static const struct keyvalue_format row = {nullptr, fields, COUNT_OF(fields), COUNT_OF(fields)};
+
 static void encode(void *context, struct buffer *content)
 {
 	const struct footprints *footprints = context;
@@ -127,12 +147,15 @@ static void encode(void *context, struct buffer *content)
 		const struct footprint *footprint = &footprints->all[f];
 		if (footprint->work == WORK_NONE && footprint->count == 0)
 			continue;
-		buffer_add(content, "%s %" PRIx64 " %c", footprint->config->name,
-		           digest_stop(footprint->config), (int)footprint->work);
+		struct line line = {.digest = digest_stop(footprint->config),
+		                    .work = (char)footprint->work};
+		struct text list = text_begin(line.containers, sizeof line.containers);
+		memcpy(line.name, footprint->config->name, sizeof line.name);
 		for (const struct container *one = footprint->containers;
 		     one < footprint->containers + footprint->count; one++)
-			buffer_add(content, " %s%s", one->is_suspect ? "?" : "", one->name);
-		buffer_add(content, "\n");
+			text_format(&list, "%s%s%s", list.length > 0 ? " " : "",
+			            one->is_suspect ? "?" : "", one->name);
+		keyvalue_add(&row, &line, content);
 	}
 }
 
@@ -148,33 +171,12 @@ static void make_key(const char *name, char key[HANDOVER_KEY_BYTES])
 	(void)snprintf(key, HANDOVER_KEY_BYTES, "started %s", name);
 }
 
-/* A line of the file. */
-struct line {
-	char name[NAME_BYTES];
-	uint64_t digest;
-	enum footprint_work work;
-	const char *containers;
-};
-
-/* Reads the next line of the text, which it cuts into lines. Returns false at the end. */
+/* Reads the next valid line of the text, which it destroys. Returns false at the end. */
 static bool next_line(char **text, struct line *line)
 {
-	static_assert(NAME_BYTES == 32, "the format below fits");
-	for (char *end; (end = strchr(*text, '\n')) != NULL;) {
-		const char *begin = *text;
-		char work;
-		int used = 0;
-		*end = '\0';
-		*text = end + 1;
-		/* NOLINTNEXTLINE(*-number-conversion,cert-err34-c): 16 digits cannot overflow. */
-		if (sscanf(begin, "%31s %16" SCNx64 " %c%n", line->name, &line->digest, &work,
-		           &used) != 3)
-			continue;
-		line->work = work == WORK_NONE || work == WORK_PROCESSES ? (enum footprint_work)work
-		                                                         : WORK_ANY;
-		line->containers = begin + used;
-		return true;
-	}
+	while (*text != nullptr)
+		if (keyvalue_read(&row, text, line))
+			return true;
 	return false;
 }
 
@@ -204,7 +206,9 @@ static void take_line(struct footprints *footprints, const struct line *line)
 			footprint = &footprints->all[f];
 	if (footprint == NULL)
 		return;
-	footprint->work = line->work;
+	footprint->work = line->work == WORK_NONE || line->work == WORK_PROCESSES
+	                      ? (enum footprint_work)line->work
+	                      : WORK_ANY;
 	memcpy(footprint->stored_as, line->name, NAME_BYTES);
 	for (const char *at = line->containers; sscanf(at, "%64s%n", name, &used) == 1; at += used)
 		add(footprints, footprint, name + (name[0] == '?'), name[0] == '?');

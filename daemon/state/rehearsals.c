@@ -6,26 +6,39 @@
  */
 #include "daemon/state/rehearsals.h"
 
-#include <inttypes.h>
-#include <stdio.h>
+#include <stddef.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "daemon/base/keyvalue.h"
 #include "daemon/base/wall_clock.h"
+#include "proto/base/count.h"
 
 enum { NS_PER_MS = 1000000, FILE_BYTES = ROLES_MAX * (NAME_BYTES + 48) };
 
-static void take_line(struct rehearsals *rehearsals, const char *line)
-{
-	char name[NAME_BYTES];
-	int64_t at, ms;
+struct line {
+	char role[NAME_BYTES];
+	int64_t at, outage_ms;
+};
 
-	if (sscanf(line, "%31s %" SCNd64 " %" SCNd64, name, &at, &ms) != 3 || at <= 0 || ms < 0 ||
-	    ms > INT64_MAX / NS_PER_MS)
+static const struct keyvalue_field fields[] = {
+    {"role", KEYVALUE_TEXT, offsetof(struct line, role), NAME_BYTES},
+    {"at", KEYVALUE_NUMBER, offsetof(struct line, at), 8},
+    {"outage_ms", KEYVALUE_NUMBER, offsetof(struct line, outage_ms), 8},
+};
+static const struct keyvalue_format row = {nullptr, fields, COUNT_OF(fields), COUNT_OF(fields)};
+
+static void take_line(struct rehearsals *rehearsals, char **text)
+{
+	struct line line;
+
+	if (!keyvalue_read(&row, text, &line) || line.at == 0 ||
+	    line.outage_ms > INT64_MAX / NS_PER_MS)
 		return;
 	for (uint8_t r = 0; r < rehearsals->setup->role_count; r++) {
-		if (strcmp(rehearsals->setup->roles[r].name, name) == 0)
-			rehearsals->roles[r] = (struct rehearsal_record){at, span_ms(ms)};
+		if (strcmp(rehearsals->setup->roles[r].name, line.role) == 0)
+			rehearsals->roles[r] =
+			    (struct rehearsal_record){line.at, span_ms(line.outage_ms)};
 	}
 }
 
@@ -35,11 +48,11 @@ static void encode(void *context, struct buffer *content)
 
 	for (uint8_t r = 0; r < rehearsals->setup->role_count; r++) {
 		const struct rehearsal_record *record = &rehearsals->roles[r];
+		struct line line = {.at = record->at, .outage_ms = record->longest.ns / NS_PER_MS};
 
+		memcpy(line.role, rehearsals->setup->roles[r].name, sizeof line.role);
 		if (record->at != 0)
-			buffer_add(content, "%s %" PRId64 " %" PRId64 "\n",
-			           rehearsals->setup->roles[r].name, record->at,
-			           record->longest.ns / NS_PER_MS);
+			keyvalue_add(&row, &line, content);
 	}
 }
 
@@ -57,10 +70,8 @@ enum code rehearsals_open(struct rehearsals *rehearsals, const struct setup *set
 	    writer_open(&rehearsals->writer, state_dir, "rehearsals", &file, error);
 	/* A missing or damaged file is ignored, because the cluster does not need it. */
 	char *text = code == CODE_OK ? writer_load(rehearsals->writer, FILE_BYTES, NULL) : NULL;
-	for (const char *line = text; line != NULL && *line != '\0'; line += *line == '\n') {
-		take_line(rehearsals, line);
-		line += strcspn(line, "\n");
-	}
+	for (char *rest = text; rest != nullptr;)
+		take_line(rehearsals, &rest);
 	free(text);
 	return code;
 }

@@ -6,38 +6,40 @@
  */
 #include "daemon/state/suspension.h"
 
-#include <inttypes.h>
+#include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
+#include "daemon/base/keyvalue.h"
 #include "daemon/base/wall_clock.h"
+#include "proto/base/count.h"
 
 enum { FILE_BYTES = 64 + DISARM_REASON_BYTES };
+
+static const struct keyvalue_field fields[] = {
+    {"counter", KEYVALUE_SERIAL, offsetof(struct suspension, command.counter), 8},
+    {"saved_ms", KEYVALUE_NUMBER, offsetof(struct suspension, saved_ms), 8},
+    {"left_ms", KEYVALUE_NUMBER, offsetof(struct suspension, command.left_ms), 4},
+};
+static const struct keyvalue_format row = {nullptr, fields, COUNT_OF(fields), COUNT_OF(fields)};
 
 static void encode(void *context, struct buffer *content)
 {
 	const struct suspension *suspension = context;
 
-	buffer_add(content, "%" PRIu64 " %" PRId64 " %" PRIu32 "\n%s", suspension->command.counter,
-	           suspension->saved_ms, suspension->command.left_ms, suspension->command.reason);
+	keyvalue_add(&row, suspension, content);
+	buffer_add(content, "%s", suspension->command.reason);
 }
 
 /* A damaged file is ignored. */
-static void decode(struct suspension *suspension, const char *text)
+static void decode(struct suspension *suspension, char *text)
 {
-	struct disarm_report command = {0};
-	const char *reason = strchr(text, '\n');
-	int64_t saved_ms;
+	struct suspension found = *suspension;
 
-	if (reason == NULL ||
-	    sscanf(text, "%" SCNu64 " %" SCNd64 " %" SCNu32, &command.counter, &saved_ms,
-	           &command.left_ms) != 3 ||
-	    saved_ms < 0 || command.left_ms > DISARM_MAX_MS)
+	if (!keyvalue_read(&row, &text, &found) || found.command.left_ms > DISARM_MAX_MS)
 		return;
-	(void)snprintf(command.reason, sizeof command.reason, "%s", reason + 1);
-	suspension->command = command;
-	suspension->saved_ms = saved_ms;
+	(void)snprintf(found.command.reason, sizeof found.command.reason, "%s", text);
+	*suspension = found;
 }
 
 enum code suspension_open(struct suspension *suspension, uv_loop_t *loop, struct log *log,

@@ -14,6 +14,7 @@
 # itself on loopback, and belongs to pytest.
 daemon_tests = {
   'base': {
+    'keyvalue': ['pure', 'portable'],
     'log_throttle': ['pure', 'portable'],
     'request': ['pure', 'portable'],
   },
@@ -118,6 +119,7 @@ daemon_tests = {
     'vip_link': [],
   },
   'state': {
+    'small_files': [],
     'state_file': ['pure', 'portable'],
     'store': [],
   },
