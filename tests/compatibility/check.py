@@ -115,7 +115,6 @@ class Facts:
         "ledger",
         "metrics",
         "numbers",
-        "recordings",
         "run",
         "scripts",
         "state",
@@ -205,9 +204,6 @@ class Facts:
 
     def numbers(self):
         return run(self.program, "numbers").splitlines()
-
-    def recordings(self):
-        return self.describe("recording", "recordings/*.recording", edit=folded)
 
     def run(self):
         return self.describe("leftover", "run/left.*")

@@ -22,7 +22,6 @@
 #include "tests/compatibility/facts.h"
 #include "tests/daemon/fixtures/durable.h"
 #include "tests/proto/pages.h"
-#include "tools/replay/player.h"
 #include "tools/web/metrics.h"
 
 enum { FILE_BYTES = 1024 * 1024, SAMPLE_PAGES = 16 };
@@ -296,35 +295,7 @@ static bool describe_datagram(struct work *work)
 	return refusal == REFUSAL_NONE;
 }
 
-/* --- recordings, journal and metrics */
-
-/* Only its inputs: a later release may decide otherwise. */
-static bool describe_recording(struct work *work)
-{
-	struct player *player = NULL;
-	bool is_read = read_file(work, work->operands[0]) &&
-	               player_open(&player, work->bytes, work->length, &work->error) == CODE_OK;
-
-	while (is_read && !player->has_ended) {
-		const struct entry *entry = &player->entry;
-		player->only_reads = true;
-		if (player->next_heard != NULL)
-			is_read = describe_body(work, player->next.body, player->next.body_length);
-		is_read = is_read && player_turn(player, &work->error) == CODE_OK;
-		print_fields("entry", entry->kind,
-		             (struct fact[]){{"event", entry->event.kind},
-		                             {"time", (uint64_t)player->utc_ns},
-		                             {0}});
-		if (entry->kind == ENTRY_IMAGE)
-			print_fields("image", 0,
-			             (struct fact[]){{"self", player->member.self_id},
-			                             {"config", player->setup.config_digest},
-			                             {"roles", roles_digest(&player->setup)},
-			                             {0}});
-	}
-	player_close(player);
-	return is_read;
-}
+/* --- journal and metrics */
 
 static bool describe_journal(struct work *work)
 {
@@ -450,14 +421,14 @@ static const struct verb {
 	int operands;
 	bool (*run)(struct work *work);
 } verbs[] = {
-    {"schema", 0, describe_schema},     {"config", 1, describe_config},
-    {"key", 1, describe_key},           {"state", 1, describe_state},
-    {"votes", 3, describe_votes},       {"memory", 1, describe_memory},
-    {"leftover", 1, describe_leftover}, {"pages", 1, describe_pages},
-    {"datagram", 3, describe_datagram}, {"recording", 1, describe_recording},
-    {"journal", 1, describe_journal},   {"metrics", 1, describe_metrics},
-    {"numbers", 0, describe_numbers},   {"write-pages", 0, write_pages},
-    {"write-state", 0, write_state},    {"write-memory", 1, write_memory},
+    {"datagram", 3, describe_datagram}, {"schema", 0, describe_schema},
+    {"config", 1, describe_config},     {"key", 1, describe_key},
+    {"state", 1, describe_state},       {"votes", 3, describe_votes},
+    {"memory", 1, describe_memory},     {"leftover", 1, describe_leftover},
+    {"pages", 1, describe_pages},       {"journal", 1, describe_journal},
+    {"metrics", 1, describe_metrics},   {"numbers", 0, describe_numbers},
+    {"write-pages", 0, write_pages},    {"write-state", 0, write_state},
+    {"write-memory", 1, write_memory},
 };
 
 int main(int argc, char **argv)

@@ -193,13 +193,11 @@ static enum code acknowledged_check(struct acknowledged *all, const struct playe
 			return CODE_INVALID;
 	}
 	struct acknowledgement *pause = &all->members[inspection.self].pause;
-	/* Only the node stores its own pause. A node that reports the loss of its state has thereby
-	 * reported the loss of that command, so only a silent loss is a finding. */
+	/* A node that reports the loss of its state is then reminded of its pause, so only a silent
+	 * loss is a finding. */
 	if (m->state_id == STATE_ID_UNKNOWN)
 		*pause = (struct acknowledgement){0};
-	/* A node that has lost its state is about to be reminded of its pause. */
-	if (binds(&inspection, pause) && !m->relearning &&
-	    m->pause_counter <= pause->request.follows)
+	if (binds(&inspection, pause) && m->pause_counter <= pause->request.follows)
 		return error_set(error, CODE_INVALID,
 		                 "%s does not know of the acknowledged command \"%s %s\"; was its "
 		                 "state file replaced?",

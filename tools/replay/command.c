@@ -11,7 +11,6 @@
 
 #include "config/text.h"
 #include "daemon/base/utc.h"
-#include "daemon/base/version.h"
 #include "daemon/base/wall_clock.h"
 #include "daemon/io/file.h"
 #include "daemon/journal/recorder/recorder.h"
@@ -64,6 +63,12 @@ static void report_damage(const struct merge *merge)
 	for (unsigned i = 0; i < merge->count; i++) {
 		const struct player *player = merge->players[i];
 
+		if (player->foreign[0] != '\0')
+			(void)fprintf(
+			    stderr,
+			    "failoverd: replay: a part of a recording of %s was left out, "
+			    "because failoverd %s made it: replay it with that release\n",
+			    player->setup.members[player->setup.self].name, player->foreign);
 		if (player->unread_bytes > 0)
 			(void)fprintf(
 			    stderr,
@@ -89,7 +94,7 @@ static bool audit_all(struct merge *merge, struct audit *audit, struct error *er
 			               "%s decided differently than failoverd %s does in the "
 			               "replay: that member ran version %s, or a modified program",
 			               player->setup.members[player->setup.self].name,
-			               failoverd_version, player->version);
+			               RECORDING_LABEL, player->version);
 			return false;
 		}
 	}
@@ -237,7 +242,7 @@ static void add_entry(struct replay *replay, const struct player *player)
 		(void)snprintf(text, sizeof text,
 		               "(from here on failoverd %s decides differently than the recorded "
 		               "version %s did)",
-		               FAILOVERD_VERSION, player->version);
+		               RECORDING_LABEL, player->version);
 		add_line(replay, player, text, true);
 	}
 	if (player->entry.kind == ENTRY_STEP)

@@ -144,11 +144,6 @@ static enum code read_through(struct player *player, struct clocks *clocks, stru
 			clocks_inspect(clocks, player);
 	}
 	player->only_reads = false;
-	if (code != CODE_OK && !player->is_of_this_version)
-		return error_set(error, code,
-		                 "failoverd %s cannot read a recording made by failoverd %s: "
-		                 "replay it with that version",
-		                 FAILOVERD_VERSION, player->version);
 	return code;
 }
 

@@ -17,6 +17,23 @@ enum { CLOCK_SET_NS = 1000000000 };
 /* The largest accepted time, 146 years. Sums and differences of smaller times do not overflow. */
 static const uint64_t TIME_MAX_NS = UINT64_C(1) << 62;
 
+/* Returns whether the chunk belongs to a part in another format. A release that is installed again
+ * after a later one may have appended such a part. */
+static bool is_foreign(struct player *player, const struct chunk *chunk)
+{
+	char label[ENTRY_VERSION_BYTES];
+
+	if (chunk->has_image &&
+	    chunk_label(chunk->bytes - CHUNK_HEAD_BYTES, CHUNK_HEAD_BYTES + chunk->length, label)) {
+		player->is_in_foreign_part = !label_is_readable(label);
+		if (player->is_in_foreign_part) {
+			plain_make(label);
+			memcpy(player->foreign, label, sizeof label);
+		}
+	}
+	return player->is_in_foreign_part;
+}
+
 /* Advances to the next usable chunk. Returns false if there is none. */
 static bool next_chunk(struct player *player)
 {
@@ -24,6 +41,11 @@ static bool next_chunk(struct player *player)
 	struct chunk chunk;
 
 	while (chunk_next(player->bytes, player->length, &player->at, &chunk)) {
+		if (is_foreign(player, &chunk)) {
+			player->needs_image = true;
+			from = player->at;
+			continue;
+		}
 		player->needs_image |= chunk.is_orphan;
 		if (chunk.has_image || !player->needs_image) {
 			player->unread_bytes += player->at - from - CHUNK_HEAD_BYTES - chunk.length;
@@ -109,7 +131,7 @@ enum code player_rewind(struct player *player, struct error *error)
 	player->image_utc_ns = 0;
 	player->codec = varint_reader(player->bytes, 0);
 	player->needs_image = true;
-	player->has_ended = false;
+	player->has_ended = player->is_in_foreign_part = false;
 	code = read_entry(player, error);
 	player->is_after_gap = false;
 	return code;
@@ -130,7 +152,13 @@ enum code player_open(struct player **player, const uint8_t *bytes, size_t lengt
 	memcpy(made->bytes, bytes, length);
 	made->length = length;
 	code = player_rewind(made, error);
-	if (code == CODE_OK && made->has_ended)
+	if (code == CODE_OK && made->has_ended && made->foreign[0] != '\0')
+		code = error_set(
+		    error, CODE_UNSUPPORTED,
+		    "failoverd %s made this recording, and this is %s: replay it with the "
+		    "release that made it",
+		    made->foreign, RECORDING_LABEL);
+	else if (code == CODE_OK && made->has_ended)
 		code = error_set(error, CODE_INVALID,
 		                 "this file is not a recording of failoverd's decisions");
 	if (code != CODE_OK) {
@@ -162,7 +190,7 @@ static enum code play_image(struct player *player, struct error *error)
 	memset(&player->member, 0, sizeof player->member);
 	memcpy(player->version, player->entry.version, sizeof player->version);
 	plain_make(player->version);
-	player->is_of_this_version = strcmp(player->version, FAILOVERD_VERSION) == 0;
+	player->is_of_this_version = strcmp(player->version, RECORDING_LABEL) == 0;
 	player->has_differed = false;
 	player->image_count++;
 	const enum code code = image_read(player->entry.image, (size_t)player->entry.image_length,

@@ -36,8 +36,11 @@ struct player {
 	bool has_differed;
 	bool has_gap;        /* part of the recording before this image is missing */
 	size_t unread_bytes; /* bytes skipped so far: damaged, or dependent on damaged bytes */
+	/* The label of the last part that was skipped because it has another format, or "". */
+	char foreign[ENTRY_VERSION_BYTES];
 
 	/* Private. */
+	bool is_in_foreign_part;
 	struct entry next;
 	bool needs_image, is_after_gap;
 	uint8_t *bytes; /* owned */
@@ -54,7 +57,7 @@ struct player {
 };
 
 /* Opens a recording from a copy of `bytes`, a whole file. Returns CODE_INVALID if the file is not a
- * recording, or none of it is readable. */
+ * recording, or none of it is readable, and CODE_UNSUPPORTED if all of it has another format. */
 enum code player_open(struct player **player, const uint8_t *bytes, size_t length,
                       struct error *error);
 /* Plays the next entry. Returns CODE_INVALID if the file is damaged in a way that no checksum

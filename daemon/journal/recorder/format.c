@@ -460,7 +460,7 @@ static void pack_step(struct codec *codec, struct entry_history *history, struct
 		varint_u64(codec, &entry->effects);
 }
 
-static void pack_image(struct codec *codec, struct entry_history *history, struct entry *entry)
+static void pack_label(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
 	memset(history, 0, sizeof *history);
 	codec->base = (struct instant){0};
@@ -468,6 +468,37 @@ static void pack_image(struct codec *codec, struct entry_history *history, struc
 	varint_u64(codec, &entry->utc_ns);
 	varint_bytes(codec, entry->version, sizeof entry->version);
 	entry->version[sizeof entry->version - 1] = '\0';
+}
+
+bool chunk_label(const uint8_t *bytes, size_t length, char label[ENTRY_VERSION_BYTES])
+{
+	constexpr size_t head_bytes = CHUNK_HEAD_BYTES + 1;
+	uint8_t head[CHUNK_LABEL_BYTES] = {};
+	struct entry_history history;
+	struct entry entry = {};
+
+	length = length < sizeof head ? length : sizeof head;
+	memcpy(head, bytes, length);
+	if (length < head_bytes || memcmp(head, MAGIC, sizeof MAGIC) != 0 ||
+	    head[CHUNK_HEAD_BYTES] != ENTRY_IMAGE)
+		return false;
+	struct codec codec = varint_reader(head + head_bytes, length - head_bytes);
+
+	pack_label(&codec, &history, &entry);
+	memcpy(label, entry.version, ENTRY_VERSION_BYTES);
+	return !codec.has_failed;
+}
+
+bool label_is_readable(const char *label)
+{
+	const char *format = strrchr(label, '+');
+
+	return format != nullptr && strcmp(format, RECORDING_FORMAT) == 0;
+}
+
+static void pack_image(struct codec *codec, struct entry_history *history, struct entry *entry)
+{
+	pack_label(codec, history, entry);
 	varint_u64(codec, &entry->image_length);
 	if (codec->has_failed || entry->image_length > codec->size - codec->at) {
 		codec->has_failed = true;

@@ -54,6 +54,21 @@ enum entry_kind {
 
 enum { ENTRY_REASON_BYTES = 128, ENTRY_VERSION_BYTES = 32 };
 
+/* Each image is labelled with the release and the format, which is the number after the plus. Raise
+ * it when the bytes of an entry change their meaning, as tests/simulated/recorded will show. Chunks
+ * and the head of an image never change, so that any release can name the maker of any file. */
+#define RECORDING_FORMAT "+3"
+#define RECORDING_LABEL  FAILOVERD_VERSION RECORDING_FORMAT
+
+/* The label is within this many bytes from the start of a chunk. */
+enum { CHUNK_LABEL_BYTES = 128 };
+
+/* Copies the label of the image with which the chunk at `bytes` begins. Returns false if there is
+ * none. Verifies no checksum. */
+bool chunk_label(const uint8_t *bytes, size_t length, char label[ENTRY_VERSION_BYTES]);
+/* Returns whether this program can read the entries that follow an image with this label. */
+bool label_is_readable(const char *label);
+
 struct entry {
 	enum entry_kind kind;
 	/* An ENTRY_IMAGE has the wall clock at `now` in nanoseconds since 1970, the version that

@@ -14,7 +14,6 @@
 #include <string.h>
 #include <uv.h>
 
-#include "daemon/base/version.h"
 #include "daemon/base/wall_clock.h"
 #include "daemon/io/file.h"
 #include "daemon/journal/recorder/format.h"
@@ -56,6 +55,7 @@ struct recorder {
 	bool has_decision; /* a decision was recorded since the last flush */
 	bool has_gap;      /* an image is due before the next entry */
 	bool is_new_file;
+	enum { FILES_UNCHECKED, FILES_SET_ASIDE, FILES_OURS } files; /* as the thread found them */
 	uint64_t file_bytes;
 	const uint8_t *body; /* the heartbeat's datagram body, borrowed for the next step */
 	size_t body_length;
@@ -93,11 +93,55 @@ static enum code append(const char *path, const uint8_t *bytes, size_t length, s
 	return CODE_OK;
 }
 
+static bool is_of_another_release(const char *path)
+{
+	uint8_t head[CHUNK_LABEL_BYTES];
+	char label[ENTRY_VERSION_BYTES];
+	const uv_buf_t buffer = uv_buf_init((char *)head, sizeof head);
+	const int fd = file_open_named(path);
+	uv_fs_t request;
+
+	if (fd < 0)
+		return false;
+	const int length = uv_fs_read(nullptr, &request, fd, &buffer, 1, 0, nullptr);
+
+	uv_fs_req_cleanup(&request);
+	file_close(fd);
+	return length > 0 && chunk_label(head, (size_t)length, label) &&
+	       strcmp(label, RECORDING_LABEL) != 0;
+}
+
+/* Only the release that made a recording is sure to read it, so its files stay as they are. They
+ * replace those of the release before it. */
+static enum code set_previous_release_aside(struct recorder *recorder, struct error *error)
+{
+	const char *directory = recorder->settings.state_dir;
+	char old[FILE_PATH_BYTES], aside[FILE_PATH_BYTES];
+
+	if (!is_of_another_release(recorder->path)) {
+		recorder->files = FILES_OURS;
+		return CODE_OK;
+	}
+	TRY(file_path(old, directory, RECORDING_OLD, error));
+	TRY(file_path(aside, directory, RECORDING_PREVIOUS_OLD, error));
+	if (file_exists(old))
+		TRY(file_rename(old, aside, error));
+	else
+		file_remove(aside);
+	TRY(file_path(aside, directory, RECORDING_PREVIOUS, error));
+	TRY(file_rename(recorder->path, aside, error));
+	recorder->files = FILES_SET_ASIDE;
+	return CODE_OK;
+}
+
 static void write_buffer(struct recorder *recorder)
 {
 	const struct chunk_buffer *buffer = recorder->writing;
 
 	recorder->error.code = CODE_OK;
+	if (recorder->files == FILES_UNCHECKED &&
+	    set_previous_release_aside(recorder, &recorder->error) != CODE_OK)
+		return;
 	/* Leave the rest of the disk to the state file. */
 	if (!file_has_room(recorder->settings.state_dir)) {
 		(void)error_set(&recorder->error, CODE_SYSTEM, "%s: the disk is nearly full",
@@ -190,7 +234,7 @@ static void put_image(struct recorder *recorder)
 
 	entry.utc_ns = (uint64_t)wall_clock_us() * 1000 -
 	               (uint64_t)instant_since(platform_now(), entry.now).ns;
-	(void)snprintf(entry.version, sizeof entry.version, "%s", failoverd_version);
+	(void)snprintf(entry.version, sizeof entry.version, "%s", RECORDING_LABEL);
 	entry.image = room;
 	entry.image_length = image_write(recorder->settings.member, room,
 	                                 sizeof buffer->bytes - (size_t)(room - buffer->bytes));
@@ -245,6 +289,10 @@ static void written(uv_work_t *work, int status)
 		recorder_finish(recorder);
 		free_recorder(recorder);
 		return;
+	}
+	if (recorder->files == FILES_SET_ASIDE) {
+		recorder->files = FILES_OURS;
+		recorder->file_bytes = recorder->writing->codec.at;
 	}
 	if (recorder->error.code == CODE_OK) {
 		recorder->is_in_trouble = false;

@@ -20,6 +20,9 @@
 /* The current and the previous file in the state directory. */
 #define RECORDING     "recording"
 #define RECORDING_OLD "recording.old"
+/* The two files that the previous release has left. */
+#define RECORDING_PREVIOUS     "recording.previous"
+#define RECORDING_PREVIOUS_OLD "recording.previous.old"
 
 struct recorder;
 

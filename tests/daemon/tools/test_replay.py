@@ -2,6 +2,7 @@
 """`failoverd replay`: parts of recordings, step by step, and where a promise was broken."""
 
 import datetime
+import gzip
 import hashlib
 import pathlib
 import shutil
@@ -10,6 +11,7 @@ import subprocess
 import pytest
 
 from daemon.typed import BINARY, DONE, REFUSED, USAGE, failoverd
+from lab import paths
 
 INCIDENT = pathlib.Path(__file__).parents[2] / "simulated/recorded" / "owner-loses-power"
 RECORDINGS = sorted(INCIDENT.glob("*.recording"))
@@ -87,18 +89,44 @@ def test_an_audit_names_the_members_that_it_does_not_cover():
     )
 
 
+def of_the_last_release(name):
+    file = paths.ROOT / f"tests/compatibility/0.10.0/recordings/{name}.recording.gz"
+    return gzip.decompress(file.read_bytes())
+
+
+@pytest.mark.ci
 @pytest.mark.parametrize("command", ["replay", "replay --audit"])
-def test_a_recording_that_cannot_be_read_names_its_version(command, tmp_path):
-    """Its first chunk, with another version and an entry of a kind that does not exist."""
-    whole = RECORDINGS[0].read_bytes()
-    body = whole[24 : 24 + int.from_bytes(whole[8:12], "big")]
-    body = body.replace(b"0.9.0\0", b"9.9.9\0", 1) + b"\x7f"
-    head = len(body).to_bytes(4, "big") + whole[12:16]
-    checksum = hashlib.blake2b(head + body, digest_size=16).digest()[:8]
-    (tmp_path / "recording").write_bytes(whole[:8] + head + checksum + body)
+def test_a_recording_of_another_format_names_the_release_that_reads_it(command, tmp_path):
+    (tmp_path / "recording").write_bytes(of_the_last_release("alpha"))
     result = failoverd(*command.split(), tmp_path / "recording")
-    assert result.code == REFUSED
-    assert "a recording made by failoverd 9.9.9: replay it with that version" in result.err
+    assert (result.code, result.out) == (REFUSED, "")
+    assert "failoverd 0.10.0 made this recording" in result.err
+
+
+@pytest.mark.parametrize("order", [1, -1], ids=["before", "after"])
+def test_a_part_of_another_release_does_not_hide_the_rest(order, tmp_path):
+    parts = [of_the_last_release("alpha"), RECORDINGS[0].read_bytes()][::order]
+    (tmp_path / "recording").write_bytes(b"".join(parts))
+    result = failoverd("replay", tmp_path / "recording")
+    assert (result.code, result.out) == (DONE, failoverd("replay", RECORDINGS[0]).out)
+    assert "because failoverd 0.10.0 made it" in result.err and "damaged" not in result.err
+
+
+@pytest.mark.ci
+def test_an_upgrade_keeps_the_old_recording_whole_and_begins_a_new_one(cluster):
+    earlier = {"": of_the_last_release("alpha"), ".old": of_the_last_release("beta")}
+    state = cluster.found().alpha.path / "state"
+    for suffix, data in earlier.items():
+        (state / f"recording{suffix}").write_bytes(data)
+    for _ in "upgrade", "restart":
+        cluster.start().owned()
+        for member in cluster.members:
+            member.end()
+        for suffix, data in earlier.items():
+            assert (state / f"recording.previous{suffix}").read_bytes() == data
+    result = failoverd("replay", "--state-dir", state)
+    assert (result.code, result.err) == (DONE, "")
+    assert result.out.count("joined as incarnation") == 2
 
 
 @pytest.mark.parametrize("option", ["--since", "--until"])

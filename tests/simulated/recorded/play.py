@@ -7,7 +7,8 @@ usage: play.py [--update] FAILOVERD [DIRECTORY...]
 
 To make a test of an incident, copy the recordings of its members into a new directory and write
 down with --update what `failoverd replay` tells. A difference later means that members would decide
-otherwise today; --update accepts that, too.
+otherwise today; --update accepts that, too. After a change of the format of recordings, record.py
+stages the incident owner-loses-power again.
 """
 
 import difflib
@@ -17,8 +18,6 @@ import subprocess
 import sys
 
 EXPECTED = "decisions.txt"
-#: Recorded by a version that wrote its state more often. The audit must refuse it, and not crash.
-FOREIGN = "another-version"
 
 
 def play(failoverd, directory, is_update):
@@ -41,10 +40,9 @@ def play(failoverd, directory, is_update):
     audit = subprocess.run(
         [failoverd, "replay", "--audit", *recordings], capture_output=True, text=True, check=False
     )
-    code = 1 if directory.name == FOREIGN else 0
-    if audit.returncode != code:
+    if audit.returncode != 0:
         print(f"{directory.name}: {audit.stdout}{audit.stderr}")
-    return told == expected and audit.returncode == code
+    return told == expected and audit.returncode == 0
 
 
 def main(words):

@@ -5,6 +5,7 @@
 usage: test_to_scenario.py TO_SCENARIO SCENARIO
 """
 
+import datetime
 import pathlib
 import re
 import subprocess
@@ -13,8 +14,10 @@ import tempfile
 import unittest
 
 INCIDENT = pathlib.Path(__file__).parent / "owner-loses-power"
-#: Then the tests of that cluster ended it.
-UNTIL = "2027-01-02T10:15:30.600Z"
+DECISIONS = (INCIDENT / "decisions.txt").read_text()
+#: The incident is over half a second before the daemons are ended.
+END = datetime.datetime.fromisoformat(re.search(r"(?m)^(\S+) .* shutting down", DECISIONS)[1])
+UNTIL = (END - datetime.timedelta(seconds=0.5)).strftime("%Y-%m-%dT%H:%M:%S.%f")[:-3] + "Z"
 #: Their names in a scenario.
 MEMBERS = {"alpha": "n1", "beta": "n2", "gamma": "n3"}
 ROLES = {"web": "r1", "db": "r2"}
@@ -38,9 +41,7 @@ class Incident(unittest.TestCase):
             subprocess.run([self.scenario, "--rewrite", file], check=True, capture_output=True)
             subprocess.run([self.scenario, file], check=True)
             played = re.findall(r"(n\d)  (r\d): acquired at epoch (\d)", file.read_text())
-        acquired = re.findall(
-            r"(\S+)  (\w+) +(\w+): acquired at epoch (\d)", (INCIDENT / "decisions.txt").read_text()
-        )
+        acquired = re.findall(r"(\S+)  (\w+) +(\w+): acquired at epoch (\d)", DECISIONS)
         decided = [
             (MEMBERS[member], ROLES[role], epoch)
             for time, member, role, epoch in acquired
