@@ -81,10 +81,13 @@ static const struct keyvalue_field fields[] = {
      DRIVER_ADDRESSES_BYTES},
 };
 
+/* Every release writes the keys up to "nodes". Those after it were added since 0.10.0. */
+enum { REQUIRED_FIELDS = 53 };
+
 static const struct keyvalue_format format = {.header = "failoverd-leftover 1",
                                               .fields = fields,
                                               .count = sizeof fields / sizeof fields[0],
-                                              .required = 18};
+                                              .required = REQUIRED_FIELDS};
 
 /* Counts the NUL-terminated strings in `bytes`. */
 static unsigned count_texts(const char *bytes, size_t length)

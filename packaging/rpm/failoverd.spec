@@ -97,6 +97,23 @@ install -D -m 755 -t %{buildroot}%{_sysconfdir}/needrestart/restart.d \
 	packaging/needrestart/failoverd.service
 
 # systemd's own triggers make the users and directories, and read the units again.
+# A daemon before 0.10.0 works with neither the new programs nor the new drivers.
+%global refuse_old_daemon \
+if systemctl --quiet is-active failoverd.service 2>/dev/null && \
+	%{_sbindir}/failoverd version | grep -q '^failoverd 0[.]9[.]'; then \
+	echo "failoverd 0.9 cannot be upgraded while it runs: stop the daemon on all members, then upgrade them" >&2 \
+	exit 1 \
+fi
+
+%pre
+%refuse_old_daemon
+
+%pre witness
+%refuse_old_daemon
+
+%pre drivers
+%refuse_old_daemon
+
 %post
 %systemd_post failoverd.service
 

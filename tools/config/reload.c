@@ -10,10 +10,13 @@
 #include <stdlib.h>
 #include <uv.h>
 
+#include "config/value.h"
+#include "daemon/base/cleanup.h"
 #include "daemon/io/wait.h"
 #include "daemon/main/host.h"
 #include "daemon/platform/platform.h"
 #include "daemon/state/applied.h"
+#include "proto/explain/version_skew.h"
 #include "tools/client/client.h"
 #include "tools/client/document.h"
 #include "tools/client/reserve_units.h"
@@ -209,9 +212,31 @@ static enum exit_code open_and_replace(const struct options *options, unsigned o
 	return result;
 }
 
+/* The successor of an older daemon would neither adopt its roles nor understand the other members,
+ * so a pair would fence it. */
+static bool refuses_old_daemon(const struct options *options)
+{
+	static const char oldest[] = "0.10.0";
+	[[gnu::cleanup(cleanup_json)]] cJSON *answer = nullptr;
+
+	if (ask(options, "version", &answer, &(struct error){0}) != CODE_OK)
+		return false;
+	const char *version = json_string(answer, "version", "");
+
+	if (!version_is_older(version, oldest))
+		return false;
+	(void)fprintf(
+	    stderr,
+	    "failoverd: reload: the daemon runs version %s, and only %s or later can be "
+	    "replaced while it runs: stop the daemon on all members, then start it on all\n",
+	    excerpt_of(version).text, oldest);
+	return true;
+}
+
 enum exit_code reload_run(const struct options *options, unsigned objections)
 {
-	const enum exit_code result = open_and_replace(options, objections);
+	const enum exit_code result =
+	    refuses_old_daemon(options) ? EXIT_REFUSED : open_and_replace(options, objections);
 
 	if (result != EXIT_DONE && result != EXIT_NOT_RUNNING)
 		(void)fputs("failoverd: reload: refused; the daemon continues unchanged\n", stderr);

@@ -5,12 +5,14 @@ import base64
 import os
 import pathlib
 import re
+import shutil
 import socket
 import stat
 import subprocess
 
 import pytest
 
+from lab import paths
 from lab.loopback import background
 from lab.manual import Manual
 from daemon.typed import BINARY, DONE, NOT_RUNNING, REFUSED, USAGE, failoverd
@@ -259,6 +261,49 @@ def test_a_new_command_says_that_the_daemon_is_older(listener, tmp_path):
                 )
         assert "the daemon here runs an older version without this command" in client.stderr.read()
     assert client.returncode == REFUSED
+
+
+@pytest.mark.parametrize("options", [[], ["--keep-config"], ["--force"]])
+def test_reload_refuses_to_replace_a_daemon_that_is_too_old(options, listener, tmp_path):
+    questions = []
+    with subprocess.Popen(
+        [BINARY, "reload", *options, "--config", tmp_path / "none", "--run-dir", tmp_path],
+        stderr=subprocess.PIPE,
+        text=True,
+    ) as client:
+        with listener.accept()[0] as connection, connection.makefile() as lines:
+            for question in lines:
+                questions.append(question)
+                connection.sendall(b'{"ok":true,"version":"0.9.0","pid":1}\n')
+        refusal = client.stderr.read()
+    assert "runs version 0.9.0" in refusal and "stop the daemon on all members" in refusal
+    assert client.returncode == REFUSED and set(questions) == {'{"verb":"version"}\n'}
+
+
+@pytest.mark.skipif(shutil.which("dpkg") is None, reason="needs dpkg")
+@pytest.mark.parametrize("package", ["failoverd", "failoverd-witness", "failoverd-drivers"])
+@pytest.mark.parametrize(
+    "words, runs, is_refused",
+    [
+        (["upgrade", "0.9.0"], True, True),
+        (["upgrade", "0.9.0"], False, False),
+        (["upgrade", "0.10.0"], True, False),
+        (["install"], True, False),
+    ],
+)
+def test_no_package_is_upgraded_under_a_daemon_that_is_too_old(
+    package, words, runs, is_refused, tmp_path
+):
+    (tmp_path / "systemctl").symlink_to("/bin/true" if runs else "/bin/false")
+    done = subprocess.run(
+        ["/bin/sh", paths.ROOT / "packaging" / "debian" / f"{package}.preinst", *words],
+        env={"PATH": f"{tmp_path}:{os.environ['PATH']}"},
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert done.returncode == is_refused
+    assert ("stop the daemon on all members" in done.stderr) == is_refused
 
 
 def test_one_who_watches_hears_of_each_failure_once(listener, tmp_path):

@@ -34,7 +34,6 @@ OWN_MACHINES = (
     "test_campaign.py",
     "test_copies.py",
     "test_mariadb.py",
-    "test_first_release.py",
     "test_readme.py",
     "test_packages.py",
     "test_cookbook.py",

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A cluster of 0.9.0 is upgraded: as the changelog says, and as an operator who has not read it."""
+"""A cluster starts from the keys, the state and the data that 0.9.0 has left on its disks."""
 
 import shutil
 import signal
@@ -47,17 +47,6 @@ def test_a_majority_continues_with_its_epochs_and_commands(cluster):
 
     assert cluster.status(cluster.wait_up("web")).epoch("web") > epoch
     assert cluster.owner("batch") is None
-
-
-def test_reload_refuses_to_replace_a_daemon_of_the_first_release(cluster):
-    cluster.members["alpha"].install()
-    cluster.members["alpha"].is_current = False
-    incarnation = cluster.status("alpha").json["incarnation"]
-
-    code, _, err = cluster.command("alpha", "reload")
-
-    assert code == 1 and "stop the daemon on all members" in err
-    assert cluster.status("alpha").json["incarnation"] == incarnation
 
 
 def test_a_backup_from_before_the_upgrade_is_recognized(cluster):
