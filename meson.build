@@ -63,6 +63,10 @@ small = get_option('optimization') in ['2', '3'] ? ['optimization=s'] : []
 # With a section for each function, the linker keeps what only commands use out of the daemon.
 sections = ['-ffunction-sections']
 
+# The option for #embed, without its directory. Debian 12's ccache misses a change in an embedded
+# file unless it runs the preprocessor, which this form makes it do.
+embed_from = '-Wp,--embed-dir='
+
 root = include_directories('.')
 sodium = dependency('libsodium')
 uv = dependency('libuv')

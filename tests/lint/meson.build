@@ -17,7 +17,8 @@ python = find_program('python3')
 foreach name : ['clang-tidy', 'eslint', 'mypy', 'tsc']
   test(name, python,
     args: ['-B', files('check.py'), '--build', meson.project_build_root(), '--only', name],
-    depends: tools_types, suite: 'lint', timeout: 600, priority: name == 'clang-tidy' ? 1 : 0)
+    depends: [tools_types, dashboard, get_variable('gate_object', [])],
+    suite: 'lint', timeout: 600, priority: name == 'clang-tidy' ? 1 : 0)
 endforeach
 test('exempt', python, args: files('exempt.py'), suite: 'lint')
 test('the checks can fail', python, args: ['-B', files('test_lint.py')], suite: 'lint',

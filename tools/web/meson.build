@@ -7,7 +7,8 @@ summary('failoverd web', has_web, bool_yn: true)
 subdir('page')
 if has_web
   web = declare_dependency(dependencies: [daemon, microhttpd, dependency('threads')],
-    link_with: static_library('web', 'hosts.c', 'metrics.c', 'outages.c', 'site.c', dashboard,
+    link_with: static_library('web', 'hosts.c', 'metrics.c', 'outages.c', 'site.c', 'dashboard.c',
+      dashboard, c_args: embed_from + meson.current_build_dir() / 'page',
       dependencies: [daemon, microhttpd]))
   local_console = static_library('console', 'console.c', 'jobs.c', 'session.c', 'words.c',
     dependencies: web)

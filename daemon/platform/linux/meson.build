@@ -103,15 +103,14 @@ if gate_is_possible
   gate_is_possible = gate_trial.returncode() == 0
 endif
 if gate_is_possible
-  gate_object = custom_target('gate.bpf.o', input: 'net/gate.bpf.c', output: 'gate.bpf.o',
-    depfile: 'gate.bpf.o.d',
+  # Meson would link a file whose name ends in .o.
+  gate_object = custom_target(input: 'net/gate.bpf.c', output: 'gate.bpf', depfile: 'gate.bpf.d',
     command: [gate_clang, gate_flags, '-MD', '-MF', '@DEPFILE@', '-c', '@INPUT@', '-o', '@OUTPUT@'])
-  gate_program = custom_target('gate_program.c', input: gate_object, output: 'gate_program.c',
-    capture: true, command: [find_program('net/embed.py'), '@INPUT@', 'gate_program',
-      'daemon/platform/linux/net/gate_load.h'])
+  gate_program = static_library('gate_program', 'net/gate_program.c', gate_object,
+    c_args: embed_from + meson.current_build_dir(), include_directories: root,
+    dependencies: sodium)
   platform_sources += files('net/gate.c', 'net/gate_attach.c', 'net/gate_load.c')
-  platform_sources += gate_program
-  platform_dependencies += gate_bpf
+  platform_dependencies += [gate_bpf, declare_dependency(link_with: gate_program)]
 else
   platform_sources += files('../gate_absent.c', 'net/gate_unbuilt.c')
 endif

@@ -2,12 +2,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """Joins the sources of the page.
 
-usage: build.py embed SOURCE...
+usage: build.py dashboard DIRECTORY SOURCE...
        build.py cockpit DIRECTORY SBINDIR SOURCE...
 
-`embed` prints the C source of site.h: one page with its style and its scripts inside. The policy
-names the digests of both, so that nothing else can run in the page, whatever a name in the cluster
-contains (https://www.w3.org/TR/CSP3/).
+`dashboard` writes the two files that dashboard.c embeds: one page with its style and its scripts
+inside, and a policy. The policy names the digests of both, so that nothing else can run in the
+page, whatever a name in the cluster contains (https://www.w3.org/TR/CSP3/).
 
 `cockpit` writes the three files of the Cockpit plug-in, because the policy of Cockpit allows no
 style and no script inside a page.
@@ -50,22 +50,12 @@ def digest(text):
     return f"'sha256-{base64.b64encode(hashlib.sha256(text.encode()).digest()).decode()}'"
 
 
-def embed(*sources):
+def dashboard(directory, *sources):
     page, style, script = join(sources)
     page = fill(page, style=f"<style>{style}</style>", script=f"<script>{script}</script>")
-    data = page.encode() + b"\0"
-    print(
-        '/* Made by the build. */\n#include "tools/web/site.h"\n\n'
-        "static const unsigned char page[] = {"
-    )
-    for start in range(0, len(data), 16):
-        print("\t" + " ".join(f"{byte}," for byte in data[start : start + 16]))
-    print(
-        "};\n\nconst char *dashboard_page(void)\n{\n\treturn (const char *)page;\n}\n\n"
-        'const char *dashboard_policy(void)\n{\n\treturn "'
-        + POLICY.format(style=digest(style), script=digest(script))
-        + '";\n}'
-    )
+    policy = POLICY.format(style=digest(style), script=digest(script))
+    pathlib.Path(directory, "dashboard.html").write_bytes(page.encode())
+    pathlib.Path(directory, "dashboard.policy").write_bytes(policy.encode())
 
 
 def cockpit(directory, sbindir, *sources):
@@ -84,4 +74,4 @@ def cockpit(directory, sbindir, *sources):
 
 
 if __name__ == "__main__":
-    {"embed": embed, "cockpit": cockpit}[sys.argv[1]](*sys.argv[2:])
+    {"dashboard": dashboard, "cockpit": cockpit}[sys.argv[1]](*sys.argv[2:])

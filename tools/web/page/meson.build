@@ -5,7 +5,8 @@ page_sources = files('index.html', 'style.css', 'elements.js', 'state.js', 'widg
   'summary.js', 'members.js', 'roles.js', 'history.js', 'actions.js', 'dialog.js')
 
 dashboard = custom_target('dashboard', input: [page_sources, 'http.js', 'main.js'],
-  output: 'dashboard.c', capture: true, command: [page_builder, 'embed', '@INPUT@'])
+  output: ['dashboard.html', 'dashboard.policy'],
+  command: [page_builder, 'dashboard', '@OUTDIR@', '@INPUT@'])
 
 if host_machine.system() == 'linux' and not get_option('static')
   cockpit_dir = get_option('datadir') / 'cockpit' / 'failoverd'

@@ -384,7 +384,7 @@ static int obtain_map(const char *directory, const char *name)
 static int obtain_program(const char *directory, const char *way)
 {
 	char path[PIN_PATH_BYTES];
-	pin_program_path(directory, way, gate_program_print(), path);
+	pin_program_path(directory, way, gate_program_print().text, path);
 	return obtain(path);
 }
 
@@ -442,11 +442,12 @@ static void leave_programs(const char *directory, const struct gate_load *load)
 	             {way_group, load->program_group},
 	             {way_in, load->program_in},
 	             {way_out, load->program_out}};
+	const struct gate_print print = gate_program_print();
 	char path[PIN_PATH_BYTES];
 	if (pin_unlink_programs(directory, NULL) != CODE_OK)
 		return;
 	for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
-		pin_program_path(directory, parts[i].way, gate_program_print(), path);
+		pin_program_path(directory, parts[i].way, print.text, path);
 		(void)bpf_obj_pin(parts[i].fd, path);
 	}
 }

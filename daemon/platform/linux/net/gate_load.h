@@ -9,12 +9,15 @@
 
 #include "proto/base/error.h"
 
-/* The compiled gate.bpf.c, embedded by embed.py. */
-
+/* Returns the compiled gate.bpf.c. */
 const void *gate_program(size_t *length_bytes);
 
-/* Returns a fingerprint that is unique to the gate's program and can be part of a file name. */
-const char *gate_program_print(void);
+/* A fingerprint that is unique to the gate's program and can be part of a file name. */
+struct gate_print {
+	char text[24 + 1];
+};
+
+struct gate_print gate_program_print(void);
 
 /* --- the gate's directory in the BPF file system */
 
