@@ -4,7 +4,7 @@
 by one. A mutant is caught if a test of proto/ or a scenario fails, crashes or does not end with it.
 The reconciler counts by itself, and only its own stories are run for it.
 Prints the share of each file. Fails below 95 %, and unless survivors/ lists exactly the mutants
-that are not caught. Needs python3-clang.
+that are not caught. Needs python3-clang-22.
 """
 
 import argparse
@@ -95,7 +95,7 @@ class Test(NamedTuple):
 
 def compile_all(build: Build, files: list[str], sites: list[Site], known: set) -> pathlib.Path:
     """One object with all mutants whose keys are not `known`."""
-    options = ["-std=gnu2x", "-D_GNU_SOURCE", f"-I{HERE}", f"-I{build.directory}"]
+    options = ["-std=gnu23", "-D_GNU_SOURCE", f"-I{HERE}", f"-I{build.directory}"]
     sources = {
         file.replace("/", "_"): Rewriter(HERE, file, options, sites).rewrite() for file in files
     }

@@ -18,6 +18,7 @@ from lab.observe import Watch
 
 from real.mixed.test_installation import COMMANDS_MAX, PATIENCE, Console, succeed
 from real.mixed.windows import ACTOR
+from windows.stand_ins.install import COMPILER
 
 HOSTS = ("alpha", "beta", "gamma")
 ADDRESS, SECOND = "10.77.0.100", "10.77.0.101"
@@ -161,7 +162,7 @@ def test_winrm_starts_the_command_on_the_hosts_that_it_reaches(site):
     requests, program = site.drive("alpha") / "winrs", site.drive("alpha") / "windows/system32"
     requests.mkdir()
     source = Path(__file__).with_name("winrs.c")
-    subprocess.run(["x86_64-w64-mingw32-gcc", "-o", program / "winrs.exe", source], check=True)
+    subprocess.run([*COMPILER, "-o", program / "winrs.exe", source], check=True)
     site.install_product("Second")
     (requests / "gamma.code").write_text("1")
     wizard = site.alpha.type(f"failoverd config add-role SecondTitle {SECOND} --nodes beta,gamma")

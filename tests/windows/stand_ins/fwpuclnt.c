@@ -8,7 +8,6 @@
 #include <winsock2.h>
 #include <fwpmtypes.h>
 #include <sddl.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 

@@ -4,7 +4,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
 #include <winsock2.h>
 #include <windows.h>
 

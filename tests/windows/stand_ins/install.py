@@ -20,6 +20,8 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 TOOLS = "x86_64-w64-mingw32-"
+#: The compiler of scripts/cross/mingw64.ini.
+COMPILER = ["clang-22", "--target=x86_64-w64-mingw32", "--sysroot=/usr", "-std=gnu23"]
 #: With this in its head, wine would look for the original by the name of the copy.
 BUILTIN = b"Wine builtin DLL"
 #: Each of our programs imports iphlpapi.dll, so that library brings the habits into all of them.
@@ -48,7 +50,7 @@ def compile_to(output, *words):
     """Other machines may share the old file by a hard link, so the output is a new file."""
     output.unlink(missing_ok=True)
     options = ["-Wall", "-Wextra", "-Werror", f"-I{HERE.parents[2]}"]
-    subprocess.run([TOOLS + "gcc", *options, "-o", output, *words], check=True, cwd=HERE)
+    subprocess.run([*COMPILER, *options, "-o", output, *words], check=True, cwd=HERE)
 
 
 def replace_library(prefix, name, sources):
