@@ -23,16 +23,16 @@ idle_release=(windows-sweeps)
 # netns keeps the processors busy, so the parts that run beside it are those that need them least.
 waiting_release=(netns keepalived routed systemd domain witness mixed services drivers
 	windows daemon chaos versions injection powershell unit)
-alone_release=(sanitizers sanitizers-daemon gate_silence netns-alone)
+alone_release=(sanitizers sanitizers-daemon daemon-timing netns-alone)
 
-computing_long=(packages search sim generated_mutants contracts model unit-pure)
+computing_long=(packages search sim mutants contracts model unit-pure)
 alone_long=(unit sanitizers-daemon chaos netns netns-alone drivers services vm stores agents
 	injection fresh soak)
 
 computing_named=("${computing_release[@]}" model)
 idle_named=("${idle_release[@]}")
 waiting_named=("${waiting_release[@]}")
-alone_named=("${alone_release[@]}" generated_mutants vm stores agents fresh soak)
+alone_named=("${alone_release[@]}" vm stores agents fresh soak)
 
 # How each set chooses among the tests of pytest: see tests/pytest.ini.
 declare -A markers_of=([quick]=smoke [ci]="(smoke or ci)" [release]="not long" [named]="not long")
@@ -40,7 +40,7 @@ declare -A markers_of=([quick]=smoke [ci]="(smoke or ci)" [release]="not long" [
 # The suites of meson and the directories of pytest. tests/tidy/parts.py checks that they leave out
 # no test.
 declare -A suite_of=([unit-pure]=pure [unit]=unit [lint]=lint [golden]=golden [tidy]=tidy
-	[scenario]=scenario [sim]=sim [search]=search [gate_silence]=timing)
+	[scenario]=scenario [sim]=sim [search]=search [daemon-timing]=timing)
 declare -A directory_of=([daemon]=tests/daemon [sanitizers-daemon]=tests/daemon
 	[netns-alone]=tests/real/netns)
 # Any other part of pytest has the name of its folder.
@@ -59,11 +59,10 @@ packages_of() {
 	[ "$set" != quick ] || return 0
 	[ "$set" != ci ] || local -a packages_test=("${packages_test_ci[@]}")
 	case $1 in
-	unit-pure | golden | scenario | sim | fuzz | sanitizers-pure | gate_silence | tidy) ;;
+	unit-pure | golden | scenario | sim | fuzz | sanitizers-pure | daemon-timing | tidy) ;;
 	search | powershell | contracts | oracle) ;;
 	lint) list=(clang-tidy-22) ;;
 	lint-windows) list=(clang-tidy-22 "${packages_windows[@]}") ;;
-	generated_mutants) list=(clang python3-clang) ;;
 	model) list=(spin) ;;
 	windows*)
 		list=("${packages_windows[@]}")
@@ -88,6 +87,7 @@ packages_of() {
 	netns | mutants | versions)
 		list=("${packages_test[@]}" "${packages_drivers[@]}" "${packages_writers[@]}")
 		list+=(btrfs-progs)
+		[[ $1 != mutants || $set != long ]] || list=(python3-clang-22)
 		;;
 	stores) list=("${packages_stores[@]}" "${packages_test[@]}") ;;
 	*) list=("${packages_test[@]}") ;;
@@ -137,7 +137,7 @@ part_tidy() { run_suite; }
 part_lint() { run_suite; }
 part_search() { run_suite; }
 part_scenario() { run_suite; }
-part_gate_silence() { run_suite; }
+part_daemon-timing() { run_suite; }
 # Most of these programs wait for something most of the time.
 part_unit() { run_suite --no-suite pure --num-processes $((3 * processors)); }
 
@@ -167,8 +167,14 @@ part_contracts() {
 }
 
 part_oracle() { command_part python3 tests/simulated/oracle/oracle.py; }
-part_mutants() { command_part python3 tests/mutants/mutants.py; }
-part_generated_mutants() { command_part /usr/bin/python3 tests/mutants/generated.py; }
+
+part_mutants() {
+	if [ "$set" = long ]; then
+		command_part /usr/bin/python3 tests/mutants/generated.py
+	else
+		command_part python3 tests/mutants/mutants.py
+	fi
+}
 
 # --- clang
 

@@ -3,7 +3,7 @@
 # Each FOLDER/test_NAME.c is the test NAME. Linking takes longer
 # than most tests, so those of a folder share one program: `test_daemon_FOLDER NAME`. Marks:
 #   pure, release   suites: see tests/meson.build
-#   timing          a matter of milliseconds: measured alone, by `scripts/test gate_silence`
+#   timing          a matter of milliseconds: measured alone, by `scripts/test daemon-timing`
 #   portable        also runs on Windows
 #   slow            gets more time, and begins first
 #   traced          stopped at every instruction, of which a sanitizer would add too many
