@@ -5,10 +5,17 @@
 #pragma once
 
 #include "proto/state/step.h"
+#include "proto/wire/sent.h"
 #include "tests/proofs/contracts/common.h"
 
 /*@ assigns \nothing; */
 bool gated_is_silenced(const struct member *m, uint8_t r);
+
+/*@ assigns \nothing; */
+struct span release_of_page(const struct claim *claim, const struct sent *page);
+
+/*@ assigns \nothing; */
+bool claimants_include_self(const struct member *m);
 
 /*@ assigns \nothing; */
 bool identities_cover(const struct identities *whole, const struct identities *part);

@@ -26,7 +26,8 @@ from table import MUTANTS  # noqa: E402
 STEPS = 150000
 OPTIONS = """
     -no-autoload-plugins -load-module frama-c-wp,frama-c-rtegen -c11 -machdep x86_64
-    -cpp-extra-args=-Itests/contracts -kernel-warn-key annot:missing-spec=inactive
+    -cpp-extra-args=-Itests/proofs/contracts,-includetests/proofs/contracts/c23.h
+    -kernel-warn-key annot:missing-spec=inactive
     -wp -wp-rte -warn-unsigned-overflow -no-warn-invalid-bool
     -wp-model Typed+ref -wp-no-warn-memory-model -wp-no-pruning
     -wp-prover cvc4 -wp-par 1 -wp-cache none -wp-timeout 3600 -wp-smoke-timeout 3600
@@ -34,6 +35,13 @@ OPTIONS = """
 SMOKE = """
     -wp-smoke-tests -wp-no-smoke-dead-call -wp-no-smoke-dead-code -wp-no-smoke-dead-loop
 """.split()
+#: The syntax of C23 that c23.h cannot hide, and the C11 that replaces it. A constant of an integer
+#: type may be the size of an array, so it becomes an enumerator.
+AS_C11 = {
+    r"\[\[(nodiscard|maybe_unused|fallthrough|noreturn)\]\]": "",
+    r"(= |\)){}": r"\1{0}",
+    r"(?:static )?constexpr (?:int|unsigned|size_t|uint(?:8|16)_t) (\w+ = [^;]*);": r"enum { \1 };",
+}
 #: CVC4 can loop without counting steps. The limit on processor time turns that into a failure.
 WHY3_CONF = """\
 [main]
@@ -107,6 +115,11 @@ def copy_sources(to: pathlib.Path, mutant) -> None:
         (to / mutant.file).write_text(
             (to / mutant.file).read_text().replace(mutant.old, mutant.new)
         )
+    for path in (to / "proto").rglob("*.[ch]"):
+        text = path.read_text()
+        for pattern, replacement in AS_C11.items():
+            text = re.sub(pattern, replacement, text)
+        path.write_text(text)
     for (file, function), annotation in LOOPS.items():
         text = (to / file).read_text()
         body = body_of(function, text)
@@ -114,6 +127,12 @@ def copy_sources(to: pathlib.Path, mutant) -> None:
             raise Bad(f"{file} has no loop in {function}")
         at = text.index("for (", body.start())
         (to / file).write_text(f"{text[:at]}/*@ {' '.join(annotation.split())} */ {text[at:]}")
+
+
+def parse(proof: str) -> str:
+    check_callees(proof)
+    wp(f"{proof}-parsed", proof, functions_of(proof), ["-wp-prover=none", "-wp-prop=none"])
+    return "Frama-C reads it"
 
 
 def wp(log: str, proof: str, functions: list[str], options: list[str], mutant=None) -> str:
@@ -184,12 +203,15 @@ def plant(name: str, proof: str, function: str, clause: str) -> str:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--short", action="store_true", help="as in `scripts/test release`")
+    parser.add_argument("--parse", action="store_true", help="only read the sources of the proofs")
     parser.add_argument("only", nargs="*", metavar="NAME", help="these checks alone")
     options = parser.parse_args()
     proofs = sorted(file.stem for file in HERE.glob("*.c"))
     checks = {proof: (prove, proof, options.short) for proof in proofs}
     for fault in FAULTS if options.short else FAULTS + MORE_FAULTS:
         checks[fault[0]] = (plant, *fault)
+    if options.parse:
+        checks = {proof: (parse, proof) for proof in proofs}
     if unknown := set(options.only) - set(checks):
         parser.error(f"no check is called {' or '.join(sorted(unknown))}")
     configure()

@@ -49,6 +49,13 @@ ensures \result.ns == (t.ns == INSTANT_PAST.ns || t.ns == INSTANT_NEVER.ns ? t.n
 static inline struct instant instant_shift(struct instant t, int64_t ns);
 
 /*@
+requires INT64_MIN <= later.ns - earlier.ns <= INT64_MAX;
+assigns \nothing;
+ensures \result.ns == later.ns - earlier.ns;
+*/
+static inline struct span instant_since(struct instant later, struct instant earlier);
+
+/*@
 assigns \nothing;
 ensures \result != 0 <==> a.ns < b.ns;
 */
@@ -84,6 +91,19 @@ assigns \nothing;
 ensures \result != 0 <==> is_newer(*a, *than);
 */
 bool record_newer(const struct record *a, const struct record *than);
+
+/*@
+requires INT64_MIN <= ms * 1000000 <= INT64_MAX;
+assigns \nothing;
+ensures \result.ns == ms * 1000000;
+*/
+static inline struct span span_ms(int64_t ms);
+
+/*@
+assigns \nothing;
+ensures \result != 0 <==> 0 < release.ns <= GATED_RELEASE_MS * 1000000;
+*/
+bool release_is_gated(struct span release);
 
 /*@
 requires is_setting(timing.lease.ns) && is_setting(timing.release.ns);

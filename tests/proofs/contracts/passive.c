@@ -51,12 +51,6 @@ ensures new_owner: \result ==> \old(
 static bool may_take(struct step *step, uint8_t w, uint8_t r);
 
 /*@
-requires \valid_read(m);
-assigns \nothing;
-*/
-static uint64_t force_mark(const struct member *m);
-
-/*@
 assigns \nothing;
 ensures \result == \max(a, b);
 */

@@ -27,7 +27,6 @@ LOOPS = {
 
 OWN_OPTIONS = {
     "common": ["-no-warn-unsigned-overflow"],  # stamp_continues subtracts modulo 2^64
-    "passive": ["-no-warn-unsigned-overflow"],  # the prover cannot bound force_mark's shift
     "member": ["-wp-alias-vars=m"],  # as a single value, a member is too large for the prover
 }
 
