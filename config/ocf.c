@@ -153,7 +153,8 @@ static bool is_address(const struct subject *on, struct evidence *evidence)
 	       strcmp(resource->agent, "ocf:heartbeat:IPaddr") == 0;
 }
 
-/* Without the parameter, the agent reports a running server as stopped, and does not stop it. */
+/* Without the parameter, the agent reports a running server as stopped, and does not stop it.
+ * See tests/real/assumptions/tomcat-agent-misses-its-own-server.sh. */
 static bool lacks_pid_file(const struct subject *on, struct evidence *evidence)
 {
 	const struct config_resource *resource = resource_of(on);
@@ -253,6 +254,8 @@ static struct span span_of(struct xml_piece text)
 	return (struct span){0};
 }
 
+/* Only the metadata tells reliably whether a parameter is required.
+ * See tests/real/assumptions/ocf-validate-all-without-required-parameter.sh. */
 static void take_parameter(struct ocf_metadata *metadata, struct xml_piece tag)
 {
 	const struct xml_piece name = xml_attribute(tag, "name"),

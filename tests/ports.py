@@ -3,7 +3,7 @@
 
 Binding to port 0 and closing the socket is not enough. While the server is down, the kernel may
 give its port to another test, or to the server's own client, which then talks to itself
-(findings/dig-answers-its-own-query.sh).
+(tests/real/assumptions/dig-answers-its-own-query.sh).
 """
 
 import errno

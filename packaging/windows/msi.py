@@ -26,7 +26,7 @@ SIGNED = (".exe", ".dll", ".ps1", ".psm1", ".psd1", ".ps1xml")
 #: A custom action in a DLL of the package, run as SYSTEM and only in a rollback, which continues
 #: if it fails.
 ROLLBACK = 0x1 | 0x40 | 0x100 | 0x400 | 0x800
-#: What wixl cannot express.
+#: What wixl cannot express; see tests/real/assumptions/wixl-omits-file-versions-and-rollback.sh.
 QUERIES = [
     "CREATE TABLE `Environment` (`Environment` CHAR(72) NOT NULL, `Name` CHAR(255) NOT NULL "
     "LOCALIZABLE, `Value` CHAR(255) LOCALIZABLE, `Component_` CHAR(72) NOT NULL "

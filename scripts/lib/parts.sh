@@ -27,12 +27,12 @@ alone_release=(sanitizers sanitizers-daemon daemon-timing netns-alone)
 
 computing_long=(packages search sim mutants contracts model unit-pure)
 alone_long=(unit sanitizers-daemon chaos netns netns-alone drivers services vm stores agents
-	injection fresh soak)
+	injection fresh soak assumptions)
 
 computing_named=("${computing_release[@]}" model)
 idle_named=("${idle_release[@]}")
 waiting_named=("${waiting_release[@]}")
-alone_named=("${alone_release[@]}" vm stores agents fresh soak)
+alone_named=("${alone_release[@]}" vm stores agents fresh soak assumptions)
 
 # How each set chooses among the tests of pytest: see tests/pytest.ini.
 declare -A markers_of=([quick]=smoke [ci]="(smoke or ci)" [release]="not long" [named]="not long")
@@ -44,8 +44,9 @@ declare -A suite_of=([unit-pure]=pure [unit]=unit [lint]=lint [golden]=golden [t
 declare -A directory_of=([daemon]=tests/daemon [sanitizers-daemon]=tests/daemon
 	[netns-alone]=tests/real/netns)
 # Any other part of pytest has the name of its folder.
-for folder in chaos drivers fresh mixed mixed/injection netns packages powershell systemd vm witness \
-	netns/{agents,domain,keepalived,routed,stores,versions} systemd/{ansible,services,soak}; do
+for folder in assumptions chaos drivers fresh mixed mixed/injection netns packages powershell \
+	systemd vm witness netns/{agents,domain,keepalived,routed,stores,versions} \
+	systemd/{ansible,services,soak}; do
 	directory_of[${folder##*/}]=tests/real/$folder
 done
 
@@ -83,6 +84,10 @@ packages_of() {
 	vm) list=("${packages_machines[@]}" "${packages_containers[@]}" "${packages_writers[@]}"
 		"${packages_test[@]}") ;;
 	agents) list=("${packages_machines[@]}" "${packages_test[@]}") ;;
+	assumptions)
+		list=("${packages_windows[@]}" "${packages_machines[@]}" samba kmod bind9-dnsutils)
+		list+=(dnsmasq-base mariadb-server postgresql redis-server resource-agents systemd wget)
+		;;
 	drivers) list=("${packages_drivers[@]}") ;;
 	netns | mutants | versions)
 		list=("${packages_test[@]}" "${packages_drivers[@]}" "${packages_writers[@]}")
@@ -121,6 +126,8 @@ install_for() {
 			need_conda "postgresql-${name%.*}" "postgresql=$name"
 		done
 	fi
+	[[ " $* " != *" assumptions "* ]] ||
+		need_conda "postgresql-${conda_postgresql[-1]%.*}" "postgresql=${conda_postgresql[-1]}"
 	[[ ! " $* " =~ \ (powershell|mixed)\  ]] || need_conda powershell "${conda_powershell[@]}"
 }
 
@@ -368,6 +375,7 @@ part_drivers() { run_directory --numprocesses $((processors + 1)); }
 
 # They build the earlier version by themselves.
 part_versions() { run_directory; }
+part_assumptions() { run_directory; }
 part_agents() { run_directory; }
 part_domain() { run_directory; }
 part_routed() { run_directory --numprocesses "$processors"; }

@@ -28,7 +28,8 @@ LOOK_AGAIN = 0.05
 #: the default start_timeout and stop_timeout, or their expiry could pass for the awaited event.
 WAIT = 25
 #: Wine adds this line to the output of a program that exits while one of its threads is starting.
-#: The exit code is unaffected; see findings/wine-complains-of-a-thread-that-starts-at-exit.sh.
+#: The exit code is unaffected; see
+#: tests/real/assumptions/wine-complains-of-a-thread-that-starts-at-exit.sh.
 WINE_COMPLAINT = re.compile(rb"wine client error:[0-9a-f]+: sendmsg: .*\n")
 
 

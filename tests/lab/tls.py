@@ -40,7 +40,8 @@ def sign(path, *words):
     """Writes the certificate that this openssl command makes, with a signature that wine can read.
 
     Wine 8 rejects an ECDSA signature if one of its two numbers begins with a zero byte, as in one
-    valid certificate of 128. Each signing draws new numbers."""
+    valid certificate of 128. Each signing draws new numbers.
+    See tests/real/assumptions/wine-rejects-ecdsa-signature-with-short-number.sh."""
     while True:
         openssl(*words, "-out", path)
         offset = openssl("asn1parse", "-in", path).splitlines()[-1].split(b":")[0].strip()

@@ -31,6 +31,8 @@ if is_hardened
   test('hardening of tools', python, args: [files('hardening.py'), tools_exe], suite: 'tidy')
 endif
 test('wraps', python, args: [files('wraps.py'), meson.project_source_root()], suite: 'tidy')
+test('assumptions', python, args: [files('assumptions.py'), meson.project_source_root()],
+  suite: 'tidy')
 test('links', python, args: [files('links.py'), meson.project_source_root()], suite: 'tidy')
 test('teeth', python, args: files('test_tidy.py'), suite: 'tidy',
   env: {'CC': ' '.join(cc.cmd_array())})

@@ -274,7 +274,8 @@ def first_time(dashboard):
 
 
 def register_again(package):
-    """With the old product wine forgets all others of its UpgradeCode."""
+    """With the old product wine forgets all others of its UpgradeCode.
+    See tests/real/assumptions/wine-upgrade-forgets-the-new-product.sh."""
     properties = table("Property", package)
     family, product = (
         uuid.UUID(*properties[name]).bytes_le[::-1].hex()[::-1].upper()

@@ -112,6 +112,7 @@ def configure(program, sections):
         text += f"[node {node}]\naddress = 127.0.0.1\nport = {free_port()}\nkey = {key}\n"
     for node in NODES:
         # Nodes need different addresses, but wine sends from 127.0.0.1 whichever is bound.
+        # See tests/real/assumptions/wine-loopback-source-address.sh.
         own = text.replace(f"{node}]\naddress = 127.0.0.1", f"{node}]\naddress = 127.0.0.2")
         (PLACE / node / "a.ini").write_text(own + sections.format(node=node))
 

@@ -3,6 +3,7 @@
  * Finds a configuration of dnsmasq that would advertise the prefix of a role's address with the
  * lifetime of that address. The lifetime ends with the lease, so the clients would lose their
  * addresses within seconds while the role looks healthy.
+ * See tests/real/assumptions/dnsmasq-constructor-advertises-address-lifetime.sh.
  */
 #include <stdio.h>
 #include <stdlib.h>

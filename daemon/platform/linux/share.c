@@ -108,7 +108,7 @@ static enum mount_kind walk(char at[PATH_MAX], const char *path, unsigned *links
 	return kind;
 }
 
-/* findings/cifs-lease-refuses-second-name.sh shows what goes wrong with SMB leases. */
+/* tests/real/assumptions/cifs-lease-refuses-second-name.sh shows the trouble with SMB leases. */
 enum code platform_share_check_mount(const char *path, struct error *error)
 {
 	char at[PATH_MAX] = "";

@@ -4,6 +4,7 @@
  * still unset, and loads a cryptographic provider for that at each start of this program: see
  * imports.c for why that matters. The system's generator is as good, and libsodium uses it for
  * keys, too.
+ * See tests/real/assumptions/mingw-stack-protector-loads-user32.sh.
  */
 #include <windows.h>
 

@@ -83,7 +83,8 @@ def stop_waiting(server: "Server") -> None:
 
 def start_threads(server: "Server", statement: str, may_be_parallel: bool) -> None:
     """The SQL thread inherits tx_read_only, and init_slave turns that off. The threads of parallel
-    replication do not run init_slave, so the setting has to be off while they are created."""
+    replication do not run init_slave, so the setting has to be off while they are created.
+    See tests/real/assumptions/mariadb-tx-read-only-stops-the-sql-thread.sh."""
     if server.sql.value("@@slave_parallel_threads") == "0":
         return server.sql.run(statement)
     mode = server.settings().get("slave_parallel_mode", "optimistic") if may_be_parallel else "none"

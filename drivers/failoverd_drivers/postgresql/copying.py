@@ -344,6 +344,7 @@ def replayed_position(server: "Server") -> int:
 def rewind(server: "Server", primary: upstream.Primary, lock: int) -> None:
     """Rewinds the copy with pg_rewind, if needed. Raises Failure if it must be copied again."""
     both, are_same = primary.shared()
+    # See tests/real/assumptions/postgresql-rewind-trusts-the-timeline-number.sh.
     if not are_same:
         raise Failure(f"another timeline has the same number on {primary.node}")
     position = replayed_position(server)

@@ -186,7 +186,8 @@ def missing_locale(server: "Server") -> "str | None":
 def pending_restart(server: "Server") -> "str | None":
     """Returns a warning if a changed setting waits for a restart. pg_settings.pending_restart is
     useless here: reading pg_file_settings sets it for the rest of the session, even if the change
-    is reverted (seen with version 15)."""
+    is reverted (seen with version 15).
+    See tests/real/assumptions/postgresql-pending-restart-without-a-reload.sh."""
     name = server.sql.value("""
         SELECT s.name FROM pg_file_settings f JOIN pg_settings s
             ON s.name = coalesce(lower(f.name), split_part(f.error, '"', 2))

@@ -172,7 +172,8 @@ def advance_on_primary(server: "Server", primary: "Primary") -> "str | None":
     slots as of their last synchronization, so a former primary's slots may be ahead. PostgreSQL
     then synchronizes no slot until the consumer has read again. The consumer has confirmed the
     later position, so the primary's slot may advance to it, but only within the WAL that both had
-    before the promotion. Returns a problem if a slot is beyond that."""
+    before the promotion. Returns a problem if a slot is beyond that.
+    See tests/real/assumptions/postgresql-slot-sync-stops-at-a-slot-that-is-ahead.sh."""
     own = {name: int(position) for name, _, position in server.sql.query(FAILOVER_SLOTS)}
     for name, _, position in primary.sql.query(FAILOVER_SLOTS) if own else ():
         if int(position) >= own.get(name, 0):

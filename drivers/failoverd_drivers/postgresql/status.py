@@ -364,6 +364,7 @@ def of_running(server: "Server") -> "Facts":
         return of_stuck_replica(server) if is_stuck(server) else {"state": "starting"}
     except Failure as failure:
         # Name a full disk as the cause: PostgreSQL 15 says only "could not write init file".
+        # See tests/real/assumptions/postgresql-hides-a-full-disk-from-new-connections.sh.
         if cause := no_space_message(server.data, INIT_FILE_BYTES):
             raise Failure(f"{cause}; {failure}") from None
         raise

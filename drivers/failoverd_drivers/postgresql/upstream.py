@@ -221,6 +221,7 @@ class Primary:
         that timeline ended in the same segment, a server that archives has renamed the file to
         .partial, and the sender fails forever. The last timeline that begins in the segment has the
         same WAL in its file, and the startup process prefers that file.
+        See tests/real/assumptions/postgresql-two-promotions-strand-a-standby.sh.
 
         Call this after `copy_history`. Without the history, nothing shows whose timeline the file
         belongs to, and the copy would replay it for another timeline with the same number."""

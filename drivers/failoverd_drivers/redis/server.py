@@ -156,6 +156,7 @@ class Server:
             ("replica-read-only", "yes"),
             ("repl-diskless-sync-delay", 0),
             ("aof-use-rdb-preamble", "yes"),
+            # See tests/real/assumptions/redis-offset-stands-still-without-a-replica.sh.
             ("repl-backlog-ttl", 0),  # without a backlog the offset does not advance
             ("replica-announce-ip", driver.nodes()[driver.variable("NODE")][0]),
         )

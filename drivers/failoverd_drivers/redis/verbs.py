@@ -445,6 +445,7 @@ class Copy:
         A log that was just turned on, which a full resynchronization also does, counts only after
         its first rewrite. INFO does not distinguish the first rewrite from later ones, but a
         temporary file does.
+        See tests/real/assumptions/redis-new-log-counts-only-after-its-rewrite.sh.
         """
         was_first = os.path.exists(self.files.pending_log)  # INFO may race with a rewrite
         info = link.info()

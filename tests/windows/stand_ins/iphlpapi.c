@@ -267,9 +267,9 @@ DWORD WINAPI our_ResolveIpNetEntry2(MIB_IPNET_ROW2 *row, const SOCKADDR_INET *so
 
 /*
  * Wine keeps the port of a process that is killed while it sends: see
- * findings/wine-killed-sender-keeps-its-port.sh. So a program that loads this library sends each
- * datagram with one system call, unless C:\wine-sends exists. Binding, reading and closing remain
- * wine's, and a handle that outlives its worker still holds the port.
+ * tests/real/assumptions/wine-killed-sender-keeps-its-port.sh. So a program that loads this library
+ * sends each datagram with one system call, unless C:\wine-sends exists. Binding, reading and
+ * closing remain wine's, and a handle that outlives its worker still holds the port.
  */
 
 static int (*descriptor_of)(HANDLE handle, unsigned access, int *fd, unsigned *options);

@@ -156,7 +156,8 @@ static int find_redirect(char chain[CHAIN_BYTES])
 }
 
 /* A redirect rule uses the first address of the interface. The daemon keeps an IPv4 address behind
- * the host's own, but Linux always lists the newest IPv6 address first. */
+ * the host's own, but Linux always lists the newest IPv6 address first.
+ * See tests/real/assumptions/ipv6-redirect-takes-the-newest-address.sh. */
 enum code address_check_redirects(const struct address *address, struct error *error)
 {
 	char chain[CHAIN_BYTES] = "";

@@ -395,7 +395,8 @@ static bool prepare(const struct segment_socket *socket, const struct address *f
 
 /* Waits for the local route of a new IPv6 address, which Linux inserts from a work queue. Until
  * then Linux drops the reply to a neighbour solicitation, and that client gets nothing until the
- * next solicitation, a second later. */
+ * next solicitation, a second later.
+ * See tests/real/assumptions/ipv6-nodad-address-becomes-local-later.sh. */
 static void await_local_route(struct network *network, const struct address *address,
                               unsigned index)
 {

@@ -306,6 +306,8 @@ static void path_of_six(unsigned index, const char *setting, char path[PATH_BYTE
 	snprintf(path, PATH_BYTES, "/proc/sys/net/ipv6/conf/%s/%s", name, setting);
 }
 
+/* Nothing else keeps a router from giving the interface an address; see
+ * tests/real/assumptions/interface-without-address-generation-gets-one.sh. */
 int netlink_ignore_routers(unsigned index)
 {
 	char path[PATH_BYTES];
@@ -518,9 +520,12 @@ static size_t put_throw_route(void *buffer, uint16_t type, uint16_t flags,
  *
  * Sockets look their route up again when the table has changed on the way to their peer. A "throw"
  * route is such a change, and harmless while the address is local. Left behind, it would make the
- * next owner unreachable, and it cannot expire (findings/ipv6-throw-route-ignores-expires.sh). So
- * one datagram adds and deletes the route: the kernel handles both within the system call, even if
- * this process is stopped or killed. The next netlink_ask discards any error reply. */
+ * next owner unreachable, and it cannot expire. So one datagram adds and deletes the route: the
+ * kernel handles both within the system call, even if this process is stopped or killed. The next
+ * netlink_ask discards any error reply.
+ *
+ * See tests/real/assumptions/ipv6-nodad-keeps-cached-routes.sh
+ * and tests/real/assumptions/ipv6-throw-route-ignores-expires.sh. */
 void network_flush_route_cache(struct network *network, const struct address *address)
 {
 	if (address->family != AF_INET6)

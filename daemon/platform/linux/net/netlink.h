@@ -26,6 +26,7 @@ static const uint32_t ROLE_METRIC = UINT32_MAX - 1;
 /*
  * The packet socket of an address family, for announcements and conflict detection. Addresses share
  * it because packet sockets are slow to close, one after the other (guard_channel.h).
+ * See tests/real/assumptions/killed-process-waits-for-each-packet-socket.sh.
  */
 struct network_frames {
 	int fd;                           /* -1 if the socket is not open yet, or not allowed */

@@ -433,7 +433,8 @@ static void add_rights(struct question *question)
 }
 
 /* Handles a unit file line with an empty value by removing what earlier lines with that key have
- * added. systemd-run (252) refuses an empty BindPaths=, though a unit may have one. */
+ * added. systemd-run (252) refuses an empty BindPaths=, though a unit may have one.
+ * See tests/real/assumptions/systemd-run-refuses-an-empty-list.sh. */
 static void take_back(struct question *question, const char *line)
 {
 	char option[WORD_BYTES];

@@ -9,7 +9,9 @@
 
 #include "daemon/platform/windows/process/guard_channel.h"
 
-/* HANDLE values are multiples of four, and Windows uses the smallest free one. */
+/* HANDLE values are multiples of four, and Windows uses the smallest free one. A search ends
+ * after a run of free ones, because the count of handles may be wrong.
+ * See tests/real/assumptions/wine-handle-count-is-zero.sh. */
 enum { STEP = 4, FREE_MAX = 512 };
 
 static bool is_token_of(HANDLE handle, PSID sid)

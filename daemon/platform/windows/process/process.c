@@ -28,7 +28,8 @@ enum {
 };
 
 /* Reconnects a standard stream that the C library disabled because it had no handle. The older
- * library, msvcrt, has no function for that. */
+ * library, msvcrt, has no function for that.
+ * See tests/real/assumptions/wine-freopen-without-standard-handle.sh. */
 static void revive(FILE *stream, int fd)
 {
 	if (_fileno(stream) == fd)

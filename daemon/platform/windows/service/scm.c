@@ -220,7 +220,8 @@ HANDLE scm_process(SC_HANDLE service, const wchar_t *name, const SERVICE_STATUS_
 }
 
 /* Returns the service's dependencies as a double-NUL-terminated list, which the caller frees.
- * Returns NULL on failure; see GetLastError. */
+ * Returns NULL on failure; see GetLastError. It reads the registry because of
+ * tests/real/assumptions/wine-service-config-lacks-dependencies.sh. */
 static wchar_t *scm_copy_needs(const wchar_t *name)
 {
 	wchar_t *needs = calloc(1, NEEDS_BYTES);

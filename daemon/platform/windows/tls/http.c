@@ -310,7 +310,8 @@ struct target {
 	wchar_t path[URL_UNITS];  /* includes the query string */
 };
 
-/* Splits a URL by hand, because WinHttpCrackUrl in Wine 8 cannot read an IPv6 address. */
+/* Splits a URL by hand, because WinHttpCrackUrl in Wine 8 cannot read an IPv6 address.
+ * See tests/real/assumptions/wine-winhttp-cannot-split-ipv6-url.sh. */
 static bool split_url(const char *text, struct target *target)
 {
 	wchar_t url[URL_UNITS - 1];

@@ -23,7 +23,8 @@ _WHY_NOT = {
         "ClusterMon NodeUtilization SysInfo ethmonitor lvmlockd lxd-info machine-info ovsmonitor"
         " pingd rabbitmq-cluster storage-mon"
     ),
-    "is at odds with the version of its program in Debian: see findings/": "portblock varnish",
+    "looks for the word tcp where iptables 1.8.9 lists a number, and keeps its rule": "portblock",
+    "gives varnishd the options -u and -g, which version 7 refuses": "varnish",
     "its monitor confirms no stop while the address of the tunnel is there": "ipsec",
 }
 
