@@ -108,13 +108,14 @@ def compile_all(build: Build, files: list[str], sites: list[Site], known: set) -
             text,
         )
         (build.work / name).write_text(text, encoding="latin-1")
+    compiler = subprocess.check_output([HERE / "scripts/compiler"], text=True).strip()
     subprocess.run(
         [
-            "cc",
+            compiler,
             *options,
             "-w",
             "-O1",
-            "-fsanitize=bounds-strict",
+            "-fsanitize=bounds-strict" if "gcc" in compiler else "-fsanitize=bounds",
             "-fsanitize-undefined-trap-on-error",
             "-ftrivial-auto-var-init=pattern",
             "-r",
