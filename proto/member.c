@@ -58,7 +58,6 @@ static void init_roles(struct member *m, const struct setup *setup, struct insta
 	for (uint8_t i = 0; i < setup->role_count; i++) {
 		struct role *role = &m->roles[i];
 		role->id = setup->roles[i].id;
-		role->resources_fit = true;
 		role->release = setup->roles[i].release;
 		penalty_begin(m, i);
 		claim_begin(role, now);
@@ -263,20 +262,21 @@ static void give_up(struct step *step)
 		overdue_give_up(step, r);
 }
 
+/* Waiting for the first result of a fitness check is normal, and is not logged. */
+static bool is_lack(enum condition_effect effect)
+{
+	return effect != ALLOWS && effect != BARS_BRIEFLY;
+}
+
 static void fitness(struct step *step, const struct event *event)
 {
 	const uint8_t r = event->as.fitness.role;
-	const bool fit = event->as.fitness.fit;
+	const enum condition_effect effect = event->as.fitness.effect;
 	struct role *role = &step->m->roles[r];
-	/* Waiting for the first result of a fitness check is normal, and is not logged. */
-	const bool had_lack = !role->resources_fit && !role->is_checking;
-	const bool has_lack = !fit && !event->as.fitness.is_checking;
-	role->is_checking = event->as.fitness.is_checking;
-	role->follows = event->as.fitness.follows;
-	role->yields = event->as.fitness.yields;
-	if (role->resources_fit != fit || had_lack != has_lack)
+	const bool had_lack = is_lack(role->host_effect), has_lack = is_lack(effect);
+	if ((role->host_effect == ALLOWS) != (effect == ALLOWS) || had_lack != has_lack)
 		step_changed(step);
-	role->resources_fit = fit;
+	role->host_effect = effect;
 	if (had_lack == has_lack)
 		return;
 	if (had_lack)
@@ -284,7 +284,7 @@ static void fitness(struct step *step, const struct event *event)
 	step_log(step, (struct decision){.kind = has_lack ? DECISION_UNFIT : DECISION_FIT,
 	                                 .role = role->id,
 	                                 .peer = NO_MEMBER,
-	                                 .detail = UNFIT_RESOURCE});
+	                                 .detail = CONDITION_RESOURCE});
 }
 
 static void hear_of_host(struct step *step, const struct event *event)

@@ -169,12 +169,13 @@ bool member_is_starting(const struct member *m, struct instant now);
 struct candidate_view {
 	uint8_t member;
 	bool reachable;
-	bool known; /* the candidate has reported on the role */
-	enum unfit unfit;
-	/* the constraint behind UNFIT_CONSTRAINT, as far as it is known here */
+	bool known;                    /* the candidate has reported on the role */
+	enum condition_code condition; /* why the candidate cannot own the role, in general terms */
+	enum condition_effect effect;
+	/* the constraint behind BARS_BY_PLACEMENT, as far as it is known here */
 	struct constraint constraint;
-	/* whether the candidate could take over if the owner failed now */
-	enum readiness readiness;
+	/* why the candidate could not take over if the owner failed now */
+	enum condition_code no_takeover;
 	bool mismatch; /* the candidate's definition of the role differs from ours */
 	uint8_t failures;
 	uint16_t penalty; /* the candidate's probe penalty, or PENALTY_UNKNOWN */

@@ -115,12 +115,8 @@ static void fill_candidate(const struct member *m, uint8_t r, struct instant now
 	report->claim_epoch = role->claim.epoch;
 	if (role->claim.state != CLAIM_NONE)
 		report->identities = *sharing_declared(m, r);
-	report->unfit = fitness_of(m, r, now);
-	if (report->unfit == UNFIT_LEASE)
-		report->unfit = UNFIT_FAILED;
-	if (report->unfit == UNFIT_NETWORK)
-		report->unfit = UNFIT_RESOURCE;
-	report->readiness = readiness_of_role(m, r, now);
+	report->effect = fitness_effect(m, r, now);
+	report->no_takeover = readiness_of_role(m, r, now);
 	report->phase = role->phase;
 	report->failures = role->failures;
 	report->penalty = role->penalty;

@@ -89,8 +89,8 @@ static void hear_none(struct step *step, uint8_t r, const struct role_report *re
 		step_changed(step);
 	retract_hear_none(step, r, page);
 	passive_hear_none(step, r, page);
-	if (report->unfit == UNFIT_FAILED || report->unfit == UNFIT_RESOURCE ||
-	    report->unfit == UNFIT_FOLLOW || report->unfit == UNFIT_YIELDS)
+	if (report->effect == BARS_UNTIL_RETRY || report->effect == BARS ||
+	    report->effect == BARS_AS_FOLLOWER || report->effect == YIELDS)
 		flapping_lose(role, report->claim_epoch);
 	if (report->successor == 0 || report->claim_epoch <= role->handed_epoch)
 		return;

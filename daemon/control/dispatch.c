@@ -185,9 +185,9 @@ static void reply_answer(struct dispatcher *dispatcher, struct control_client *c
 	if (target != NO_MEMBER && hosts_apart_sentence(sources.hosts, target, lack))
 		known.lack = lack;
 	if (about->kind == REQUEST_MOVE && target != NO_MEMBER &&
-	    answer->detail == UNFIT_RESOURCE &&
-	    status_lack(&sources, about->role, target, platform_now())[0] != '\0')
-		known.lack = status_lack(&sources, about->role, target, platform_now());
+	    answer->detail == CONDITION_RESOURCE &&
+	    status_bar(&sources, about->role, target, platform_now())[0] != '\0')
+		known.lack = status_bar(&sources, about->role, target, platform_now());
 	if (answer->verdict == VERDICT_FAILED) {
 		restart_cause(&sources, about, target, cause);
 		known.cause = cause;

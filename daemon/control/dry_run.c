@@ -280,7 +280,7 @@ static void say_forgotten(const struct dry_run *run, uint8_t role, uint8_t node)
 		              "Node %s would forget %u failure%s of role %s, and retry the role "
 		              "without delay.",
 		              where, standing.failures, standing.failures == 1 ? "" : "s", name);
-	else if (standing.unfit == UNFIT_FAILED || standing.unfit == UNFIT_LEASE)
+	else if (standing.effect == BARS_UNTIL_RETRY)
 		json_sentence(run->lines, "Node %s would retry role %s without delay.", where,
 		              name);
 	if (quarantine_left(run->member, node, run->now).ns > 0)

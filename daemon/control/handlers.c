@@ -130,7 +130,6 @@ uint16_t call_members(const struct call *call)
 static uint8_t find_unready_copy(const struct forecast *forecast, uint8_t r)
 {
 	struct copies_view view;
-
 	if (forecast->roles[r].next != NO_MEMBER || forecast->voters < forecast->needed ||
 	    !set_has(forecast->down, forecast->roles[r].owner))
 		return NO_MEMBER;
@@ -140,7 +139,8 @@ static uint8_t find_unready_copy(const struct forecast *forecast, uint8_t r)
 
 		if (set_has(view.in_sync, node) && !set_has(forecast->down, node) &&
 		    view.copies[i].fault == FAULT_NONE &&
-		    rank_standing(forecast->member, r, node, forecast->now).unfit == UNFIT_RESOURCE)
+		    rank_standing(forecast->member, r, node, forecast->now).condition ==
+		        CONDITION_RESOURCE)
 			return node;
 	}
 	return NO_MEMBER;

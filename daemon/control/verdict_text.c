@@ -153,38 +153,10 @@ static const char *const refused_for_copy[VERDICTS] = {
 	"--all-copies` restarts the primary and the replicas instead",
 };
 
-/* Why a target cannot own the role, as an operator would say it. */
-static const char *const unfit_sentences[UNFIT_REASONS] = {
-    [UNFIT_NOT] = "the node is not ready",
-    [UNFIT_UNLISTED] = "the role is not in that node's configuration",
-    [UNFIT_LEAVING] = "the daemon on that node is shutting down",
-    [UNFIT_PAUSED] = "the node is paused: run `failoverd resume` for it first",
-    [UNFIT_RESOURCE] =
-	"the node lacks something that a resource of the role needs: see `failoverd status` there",
-    [UNFIT_FAILED] = "the role failed on that node recently or may still run there: see `failoverd "
-		     "status` and the log there",
-    [UNFIT_FOLLOW] =
-	"the external system that decides where the role runs is not active on that node",
-    [UNFIT_YIELDS] = "the node differs from the others in its clock, its version or an item that a "
-		     "[match] section compares: see `failoverd status`",
-    [UNFIT_STALE] = "the node's copy of the data is not in sync: see `failoverd status`",
-    [UNFIT_NETWORK] = "no member hears that node on the network of the role's address",
-    [UNFIT_LEASE] =
-	"the node's lease is too short for the response times of the voters: see the log there",
-    [UNFIT_MUTE] = "the daemon on that node has just started and will vote in a few seconds",
-    [UNFIT_CHECKING] =
-	"the standby command, which checks that the node is ready, has not answered yet",
-    [UNFIT_DISK] = "the node cannot write its state to disk: see `failoverd status` there",
-    [UNFIT_QUORUM] =
-	"the node does not reach a majority of the voters: see `failoverd status` there",
-    /* If the other role is known, a sentence that names it is used instead. */
-    [UNFIT_CONSTRAINT] = "a placement constraint with another role keeps the role off that node: "
-			 "see `failoverd status`",
-};
-
 static bool is_transient(const struct answer *answer)
 {
-	return answer->verdict == VERDICT_UNFIT && unfit_is_transient((enum unfit)answer->detail);
+	return answer->verdict == VERDICT_UNFIT &&
+	       condition_row(answer->detail)->effect == BARS_BRIEFLY;
 }
 
 bool verdict_passes(const struct answer *answer)
@@ -223,7 +195,7 @@ static const char *template_of_copies(const struct answer *answer, const struct 
 		return NULL;
 	if (verdict == VERDICT_NO_TARGET)
 		return "no other node can acquire {role} now: {copies}";
-	if (verdict == VERDICT_UNFIT && answer->detail == UNFIT_STALE)
+	if (verdict == VERDICT_UNFIT && answer->detail == CONDITION_STALE)
 		return "{role} stays where it is: the replica on {target} is {copies}";
 	if (verdict == VERDICT_TIMEOUT && about->target != NO_MEMBER)
 		return "{role} has not moved within {limit}: the replica on {target} is {copies}";
@@ -310,12 +282,12 @@ void verdict_text(const struct setup *setup, const struct answer_about *about,
 {
 	bool of_node = about->kind == REQUEST_PAUSE || about->kind == REQUEST_RESUME;
 	uint8_t target = answer->target != 0 ? setup_member_of(setup, answer->target) : NO_MEMBER;
-	uint8_t why = answer->detail < UNFIT_REASONS ? answer->detail : UNFIT_NOT;
+	uint8_t why = answer->detail < CONDITION_EFFECTS ? answer->detail : CONDITION_NONE;
 	char constraint[CONSTRAINT_TEXT_BYTES];
 	struct words words = {
 	    .role = of_node ? "" : setup->roles[about->role].name,
 	    .other = setup->roles[about->constraint.role].name,
-	    .why = unfit_sentences[why],
+	    .why = condition_refusal(why),
 	    .copies = about->outage != NULL ? about->outage : about->behind,
 	};
 	const char *template = about->kind == REQUEST_MAINTAIN
@@ -325,9 +297,9 @@ void verdict_text(const struct setup *setup, const struct answer_about *about,
 	if (about->removed[0] != '\0')
 		words.role = about->removed;
 	constraint_text(setup, about->constraint, constraint);
-	if (why == UNFIT_CONSTRAINT && constraint[0] != '\0')
+	if (why == CONDITION_CONSTRAINT && constraint[0] != '\0')
 		words.why = constraint;
-	if ((why == UNFIT_RESOURCE || why == UNFIT_FOLLOW || why == UNFIT_YIELDS) &&
+	if ((why == CONDITION_RESOURCE || why == CONDITION_FOLLOW || why == CONDITION_DIFFERS) &&
 	    about->lack != NULL)
 		words.why = about->lack;
 	if (answer->verdict == VERDICT_FAILED)

@@ -166,7 +166,7 @@ static void report_fitness(const struct gatekeeper *keeper, uint8_t role)
 	    !lists_self(&config_of(keeper)->setup, role))
 		return;
 	(void)snprintf(why, sizeof why, "the packet gate is required: %s", text);
-	keeper->settings.fitness(keeper->settings.context, role, FIT_GATE,
+	keeper->settings.fitness(keeper->settings.context, role, CONDITION_GATE,
 	                         text[0] == '\0' ? NULL : why);
 }
 

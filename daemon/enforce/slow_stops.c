@@ -128,7 +128,8 @@ static void report_fitness(struct slow_stops *stops, uint8_t role)
 	if (refuses == set_has(stops->refused, role))
 		return;
 	stops->refused ^= role_bit(role);
-	stops->settings.fitness(stops->settings.context, role, FIT_RESET, refuses ? why : NULL);
+	stops->settings.fitness(stops->settings.context, role, CONDITION_RESET,
+	                        refuses ? why : NULL);
 }
 
 void slow_stops_turn(struct slow_stops *stops)

@@ -357,7 +357,7 @@ static void report_fitness(struct watchdog_layer *layer)
 	(void)snprintf(why, sizeof why, "watchdog: %s", layer->reported);
 	for (uint8_t r = 0; r < setup->role_count; r++) {
 		if (setup_role_lists(&setup->roles[r], setup->self))
-			layer->settings.fitness(layer->settings.context, r, FIT_WATCHDOG,
+			layer->settings.fitness(layer->settings.context, r, CONDITION_WATCHDOG,
 			                        layer->reported[0] == '\0' ? NULL : why);
 	}
 }

@@ -151,7 +151,8 @@ static void report_fitness(struct unfencer *unfencer)
 	unfencer->is_why_new = false;
 	for (uint8_t r = 0; r < unfencer->settings.config->setup.role_count; r++)
 		if ((news & bit(r)) != 0)
-			unfencer->settings.fitness(unfencer->settings.context, r, FIT_UNFENCING,
+			unfencer->settings.fitness(unfencer->settings.context, r,
+			                           CONDITION_UNFENCING,
 			                           (unfit & bit(r)) != 0 ? unfencer->why : NULL);
 }
 

@@ -51,7 +51,7 @@ static void list_candidates(struct journal_entry *entry, const struct member *me
 		const struct candidate_view *node = &view.candidates[i];
 		/* A primary cannot be promoted, but it is not stale. */
 		const char *word =
-		    node->unfit == UNFIT_STALE && set_has(copies.in_sync, node->member)
+		    node->effect == BARS_UNTIL_SYNC && set_has(copies.in_sync, node->member)
 			? sync_word(SYNC_CURRENT)
 			: candidate_word(node);
 		char penalty[32] = "";
@@ -147,13 +147,14 @@ static const char *word_of_refusal(const struct decision *decision)
 
 static const char *word_of_unfit(const struct decision *decision)
 {
-	return unfit_word((enum unfit)decision->detail);
+	return condition_word((enum condition_code)decision->detail);
 }
 
 static const char *word_of_obstacle(const struct decision *decision)
 {
-	return decision->detail == OBSTACLE_UNFIT ? unfit_word((enum unfit)decision->count)
-	                                          : obstacle_word((enum obstacle)decision->detail);
+	return decision->detail == OBSTACLE_UNFIT
+	           ? condition_word((enum condition_code)decision->count)
+	           : obstacle_word((enum obstacle)decision->detail);
 }
 
 static const char *word_of_wanted(const struct decision *decision)
@@ -348,7 +349,7 @@ void journal_heartbeat(struct journal *journal, const struct member *member, uin
 		const bool was_up = (before >> r & 1) != 0;
 		/* An owner that shuts down cannot be asked later when it began to stop. */
 		const bool leaves =
-		    report->claim == CLAIM_RELEASING && report->unfit == UNFIT_LEAVING;
+		    report->claim == CLAIM_RELEASING && report->effect == BARS_LEAVING;
 		if (was_up == reports_up(member, peer, r) || (was_up && !leaves))
 			continue;
 		struct journal_entry entry = {.level = LEVEL_INFO,

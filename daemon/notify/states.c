@@ -209,9 +209,9 @@ static enum state state_of(const struct host_role *role, enum state before, bool
 		return role->is_up ? STATE_OWNER : before;
 	if (is_leaving)
 		return STATE_SHUTDOWN;
-	if (host_role_lacks_only(role, FIT_CHECKING))
+	if (host_role_effect(role) == BARS_BRIEFLY)
 		return before;
-	if (host_role_why(role)[0] != '\0')
+	if (host_role_effect(role) != ALLOWS)
 		return STATE_UNFIT;
 	return role->penalty == PENALTY_UNKNOWN ? before : STATE_STANDBY;
 }

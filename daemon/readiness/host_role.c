@@ -1,64 +1,81 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Decides which of the reasons against running a role on this host count at the moment.
+ * Keeps the conditions of a role on this host, and works out their effect at the moment.
  */
 #include "daemon/readiness/host_role.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "proto/member.h"
 
-static bool is_prediction(unsigned source)
+static bool has_trait(unsigned code, unsigned traits)
 {
-	return source == FIT_INSTALLED || source == FIT_DRIVER || source == FIT_CHECK;
+	return (condition_row((enum condition_code)code)->traits & traits) != 0;
 }
 
-static bool is_difference(unsigned source)
+static bool is_present(const struct host_role *role, unsigned code)
 {
-	return source == FIT_MATCH || source == FIT_CLOCK || source == FIT_VERSION ||
-	       source == FIT_YIELDED;
+	return (role->raised >> code & 1) != 0 && role->conditions[code].text[0] != '\0';
 }
 
-static bool counts(const struct host_role *role, unsigned source)
+static enum condition_effect effect_of_prediction(const struct host_role *role, unsigned code)
 {
-	return role->unfit[source][0] != '\0' && (role->stands_back || !is_prediction(source));
+	return role->stands_back ? condition_row((enum condition_code)code)->effect : WARNS;
 }
 
-/* FIT_RESOURCES and FIT_MATCH always count as changed, because the runner and the matcher also
- * report when only the kind of their reason has changed. */
-bool host_role_set(struct host_role *role, enum fitness_source source, const char *why)
+bool host_role_set(struct host_role *role, const struct condition *condition)
 {
-	const char *text = why != NULL ? why : "";
-	const bool is_new = strncmp(role->unfit[source], text, HOST_ROLE_WHY_BYTES - 1) != 0;
+	const enum condition_code code = condition->code;
+	struct condition *known = &role->conditions[code];
+	const enum condition_effect effect =
+	    has_trait(code, TRAIT_PREDICTS) ? effect_of_prediction(role, code) : condition->effect;
 
-	(void)snprintf(role->unfit[source], HOST_ROLE_WHY_BYTES, "%s", text);
-	return is_new || source == FIT_RESOURCES || source == FIT_MATCH;
-}
-
-const char *host_role_why(const struct host_role *role)
-{
-	for (unsigned i = 0; i < FITNESS_SOURCES; i++)
-		if (counts(role, i))
-			return role->unfit[i];
-	return "";
-}
-
-bool host_role_lacks_only(const struct host_role *role, enum fitness_source source)
-{
-	for (unsigned i = 0; i < FITNESS_SOURCES; i++)
-		if (counts(role, i) != (i == source))
-			return false;
+	if (strcmp(host_role_text(role, code), condition->text) == 0 &&
+	    (!is_present(role, code) || known->effect == effect))
+		return false;
+	role->raised |= UINT64_C(1) << code;
+	*known = *condition;
+	known->effect = effect;
 	return true;
 }
 
-bool host_role_only_yields(const struct host_role *role)
+const char *host_role_text(const struct host_role *role, enum condition_code code)
 {
-	for (unsigned i = 0; i < FITNESS_SOURCES; i++)
-		if (counts(role, i) &&
-		    (!is_difference(i) || (i == FIT_MATCH && !role->is_last_resort)))
-			return false;
-	return host_role_why(role)[0] != '\0';
+	return is_present(role, code) ? role->conditions[code].text : "";
+}
+
+const char *host_role_bar(const struct host_role *role, unsigned except)
+{
+	const struct condition *bar = nullptr;
+
+	for (unsigned code = 0; role->raised >> code != 0; code++)
+		if (is_present(role, code) && !has_trait(code, except) &&
+		    condition_precedes(&role->conditions[code], bar))
+			bar = &role->conditions[code];
+	return bar != nullptr ? bar->text : "";
+}
+
+/* Different effects add up to a plain bar, because the end of one does not end the other. */
+enum condition_effect host_role_effect(const struct host_role *role)
+{
+	enum condition_effect joint = ALLOWS;
+
+	for (unsigned code = 0; role->raised >> code != 0; code++) {
+		const enum condition_effect effect =
+		    is_present(role, code) ? role->conditions[code].effect : ALLOWS;
+
+		if (effect != ALLOWS)
+			joint = joint == ALLOWS || joint == effect ? effect : BARS;
+	}
+	return joint;
+}
+
+bool host_role_has(const struct host_role *role, enum condition_trait trait)
+{
+	for (unsigned code = 0; role->raised >> code != 0; code++)
+		if (is_present(role, code) && has_trait(code, trait))
+			return true;
+	return false;
 }
 
 bool host_role_has_other_node(const struct role_view *view, uint8_t self)
@@ -69,12 +86,12 @@ bool host_role_has_other_node(const struct role_view *view, uint8_t self)
 	return false;
 }
 
-bool host_role_is_doubted(const struct host_role *role)
+void host_role_stand_back(struct host_role *role, bool stands_back)
 {
-	for (unsigned i = 0; i < FITNESS_SOURCES; i++)
-		if (is_prediction(i) && role->unfit[i][0] != '\0')
-			return true;
-	return false;
+	role->stands_back = stands_back;
+	for (unsigned code = 0; role->raised >> code != 0; code++)
+		if (is_present(role, code) && has_trait(code, TRAIT_PREDICTS))
+			role->conditions[code].effect = effect_of_prediction(role, code);
 }
 
 /*
@@ -86,11 +103,11 @@ bool host_role_is_doubted(const struct host_role *role)
  */
 bool host_role_must_stand_back(const struct host_role *role, const struct role_view *view)
 {
-	if (!host_role_is_doubted(role) || view->claim != CLAIM_NONE)
+	if (!host_role_has(role, TRAIT_PREDICTS) || view->claim != CLAIM_NONE)
 		return false;
 	for (uint8_t i = 0; role->stands_back && i < view->candidate_count; i++)
 		if (candidate_is_ready(&view->candidates[i]) &&
-		    view->candidates[i].readiness == READY)
+		    view->candidates[i].no_takeover == CONDITION_NONE)
 			return true;
 	return view->owner != NO_MEMBER;
 }

@@ -16,14 +16,12 @@
 #include "daemon/platform/platform.h"
 #include "proto/explain/version_skew.h"
 #include "proto/wire/match.h"
-#include "proto/wire/wire.h"
 
 enum {
 	VIOLATIONS = 3,
 	/* A clock is judged wrong only among this many: with two, either could be the wrong one. */
 	MAJORITY_CLOCKS = 3,
 };
-static const struct span STALE = {10 * 1000000000LL};
 
 static struct span warn_from(const struct config *config)
 {
@@ -55,6 +53,22 @@ static bool are_all_reachable(const struct hosts *hosts, struct instant now)
 	return view.fresh;
 }
 
+static const struct posting_heard *find_report(const struct hosts *hosts, uint8_t member,
+                                               struct instant now)
+{
+	return bulletin_find(hosts->settings.bulletin, member, (struct topic){.kind = POSTING_HOST},
+	                     now);
+}
+
+const char *hosts_version(const struct hosts *hosts, uint8_t member, struct instant now)
+{
+	if (member == hosts->settings.config->setup.self)
+		return failoverd_version;
+	const struct posting_heard *heard = find_report(hosts, member, now);
+
+	return heard != nullptr ? heard->posting.as.host.version : nullptr;
+}
+
 static void compare_clocks(struct hosts *hosts, struct instant now)
 {
 	const struct setup *setup = &hosts->settings.config->setup;
@@ -62,14 +76,18 @@ static void compare_clocks(struct hosts *hosts, struct instant now)
 	uint8_t members[MEMBERS_MAX], count = 0;
 	const struct span allowed = warn_from(hosts->settings.config);
 
-	hosts->heard[setup->self].origin_ms = origin_of(wall_clock_ms(), now);
 	for (uint8_t i = 0; i < setup->member_count; i++) {
-		if (hosts_find(hosts, i, now) == NULL) {
+		const struct posting_heard *report = find_report(hosts, i, now);
+
+		if (i != setup->self && report == nullptr) {
 			hosts->heard[i].violations = 0;
 			continue;
 		}
 		members[count] = i;
-		offsets[count++] = hosts->heard[i].origin_ms;
+		offsets[count++] =
+		    i == setup->self
+			? origin_of(wall_clock_ms(), now)
+			: origin_of((int64_t)report->posting.as.host.wall_ms, report->at);
 	}
 	match_clocks(offsets, count);
 	hosts->clocks = count;
@@ -87,15 +105,20 @@ static void compare_clocks(struct hosts *hosts, struct instant now)
 	}
 }
 
-static void compare_versions(struct hosts *hosts)
+static void compare_versions(struct hosts *hosts, struct instant now)
 {
 	const char *versions[MEMBERS_MAX] = {NULL};
 	enum version_standing standings[MEMBERS_MAX];
 
 	/* Lost members are compared too: others own their roles while they are down, and their
 	 * return should not make a role move. */
-	for (uint8_t i = 0; i < hosts->settings.config->setup.member_count; i++)
-		versions[i] = hosts->heard[i].report.version;
+	for (uint8_t i = 0; i < hosts->settings.config->setup.member_count; i++) {
+		const char *version = hosts_version(hosts, i, now);
+
+		if (version != nullptr)
+			(void)snprintf(hosts->heard[i].version, VERSION_BYTES, "%s", version);
+		versions[i] = hosts->heard[i].version;
+	}
 	version_judge(versions, standings);
 	for (uint8_t i = 0; i < MEMBERS_MAX; i++) {
 		struct host_heard *heard = &hosts->heard[i];
@@ -163,7 +186,7 @@ static void refuse_for_clock(struct hosts *hosts, struct instant now)
 		if (is_refused == hosts->is_refused[r])
 			continue;
 		hosts->is_refused[r] = is_refused;
-		hosts->settings.fitness(hosts->settings.context, r, FIT_CLOCK,
+		hosts->settings.fitness(hosts->settings.context, r, CONDITION_CLOCK,
 		                        is_refused
 		                            ? "the clock of this host differs from the other "
 		                              "members' clocks by more than clock_refuse allows"
@@ -192,11 +215,11 @@ static void yield_for_version(struct hosts *hosts, struct instant now)
 		if (yields == hosts->is_yielded[r])
 			continue;
 		hosts->is_yielded[r] = yields;
-		(void)snprintf(
-		    why, sizeof why, "failoverd %s here is too %s for most members: upgrade %s",
-		    own->report.version, own->standing == VERSION_TOO_OLD ? "old" : "new",
-		    own->standing == VERSION_TOO_OLD ? "it" : "them");
-		hosts->settings.fitness(hosts->settings.context, r, FIT_VERSION,
+		(void)snprintf(why, sizeof why,
+		               "failoverd %s here is too %s for most members: upgrade %s",
+		               own->version, own->standing == VERSION_TOO_OLD ? "old" : "new",
+		               own->standing == VERSION_TOO_OLD ? "it" : "them");
+		hosts->settings.fitness(hosts->settings.context, r, CONDITION_VERSION,
 		                        yields ? why : NULL);
 	}
 }
@@ -216,7 +239,7 @@ void hosts_turn(struct hosts *hosts, struct instant now)
 		return;
 	hosts->compare_at = next_after(hosts, now);
 	compare_clocks(hosts, now);
-	compare_versions(hosts);
+	compare_versions(hosts, now);
 	log_clocks(hosts);
 	log_versions(hosts);
 	refuse_for_clock(hosts, now);
@@ -225,50 +248,18 @@ void hosts_turn(struct hosts *hosts, struct instant now)
 
 void hosts_open(struct hosts *hosts, const struct hosts_settings *settings)
 {
-	struct host_heard *own = &hosts->heard[settings->config->setup.self];
-
 	hosts->settings = *settings;
-	for (uint8_t i = 0; i < MEMBERS_MAX; i++)
-		hosts->heard[i].at = INSTANT_PAST;
-	own->at = INSTANT_NEVER;
-	(void)snprintf(own->report.version, sizeof own->report.version, "%s", failoverd_version);
 	hosts->compare_at = next_after(hosts, platform_now());
 }
 
-void hosts_fill_page(const struct hosts *hosts, struct heartbeat *page)
+void hosts_post(struct bulletin *bulletin, struct instant now)
 {
-	host_fill_page(&hosts->heard[hosts->settings.config->setup.self].report, page);
-}
+	const int64_t wall_ms = wall_clock_ms();
+	struct posting posting = {POSTING_HOST, .as.host.wall_ms = (uint64_t)wall_ms};
 
-void host_fill_page(const struct host_report *own, struct heartbeat *page)
-{
-	const int64_t now = wall_clock_ms();
-
-	if (now <= 0 || page->fenced_count > 0)
-		return;
-	page->host = *own;
-	page->host.wall_ms = (uint64_t)now;
-	if (wire_bytes(page) > WIRE_BODY_BYTES)
-		page->host = (struct host_report){0};
-}
-
-void hosts_receive(struct hosts *hosts, const struct heartbeat *page, uint8_t member,
-                   struct instant now)
-{
-	struct host_heard *heard = &hosts->heard[member];
-
-	if (page->host.wall_ms == 0)
-		return;
-	heard->at = now;
-	heard->report = page->host;
-	heard->origin_ms = origin_of((int64_t)page->host.wall_ms, now);
-}
-
-const struct host_heard *hosts_find(const struct hosts *hosts, uint8_t member, struct instant now)
-{
-	const struct host_heard *heard = &hosts->heard[member];
-
-	return instant_before(now, instant_plus(heard->at, STALE)) ? heard : NULL;
+	(void)snprintf(posting.as.host.version, VERSION_BYTES, "%s", failoverd_version);
+	if (wall_ms > 0)
+		bulletin_post(bulletin, &posting, now);
 }
 
 bool hosts_clock_sentence(const struct hosts *hosts, uint8_t member, char out[HOSTS_SENTENCE_BYTES])
@@ -297,7 +288,7 @@ bool hosts_apart_sentence(const struct hosts *hosts, uint8_t member, char out[HO
 	    out, HOSTS_SENTENCE_BYTES,
 	    "%s runs failoverd %s, too %s for most members: it owns a role only where no "
 	    "other node can; upgrade %s",
-	    name, heard->report.version, is_old ? "old" : "new", is_old ? name : "the others");
+	    name, heard->version, is_old ? "old" : "new", is_old ? name : "the others");
 	return true;
 }
 
@@ -305,23 +296,21 @@ bool hosts_version_sentence(const struct hosts *hosts, uint8_t member, struct in
                             char out[HOSTS_SENTENCE_BYTES])
 {
 	const struct setup *setup = &hosts->settings.config->setup;
-	const struct host_heard *heard = hosts_find(hosts, member, now);
+	const char *version = hosts_version(hosts, member, now);
 	const char *name = setup->members[member].name, *latest = NULL, *on = "";
 
-	for (uint8_t i = 0; heard != NULL && i < setup->member_count; i++) {
-		const struct host_heard *other = hosts_find(hosts, i, now);
+	for (uint8_t i = 0; version != NULL && i < setup->member_count; i++) {
+		const char *other = hosts_version(hosts, i, now);
 
-		if (other == NULL ||
-		    !version_is_older(latest != NULL ? latest : heard->report.version,
-		                      other->report.version))
+		if (other == NULL || !version_is_older(latest != NULL ? latest : version, other))
 			continue;
-		latest = other->report.version;
+		latest = other;
 		on = setup->members[i].name;
 	}
 	if (latest == NULL)
 		return false;
 	(void)snprintf(out, HOSTS_SENTENCE_BYTES,
-	               "%s still runs failoverd %s, while %s runs %s: upgrade %s", name,
-	               heard->report.version, on, latest, name);
+	               "%s still runs failoverd %s, while %s runs %s: upgrade %s", name, version,
+	               on, latest, name);
 	return true;
 }

@@ -10,6 +10,7 @@
 
 #include "config/config.h"
 #include "daemon/io/log.h"
+#include "daemon/peers/bulletin.h"
 #include "daemon/readiness/host_role.h"
 #include "proto/explain/version_skew.h"
 #include "proto/member.h"
@@ -20,17 +21,16 @@ enum { HOSTS_SENTENCE_BYTES = 192 };
 struct hosts_settings {
 	const struct config *config; /* all pointers are borrowed until closed */
 	const struct member *member;
+	const struct bulletin *bulletin;
 	struct log *log;
 	void *context;
 	/* Reports whether this host's clock or version keeps it from owning the role. `why` is NULL
 	 * if it does not. Called from the loop only. */
-	void (*fitness)(void *context, uint8_t role, enum fitness_source source, const char *why);
+	fitness_hook *fitness;
 };
 
 struct host_heard {
-	struct instant at; /* when the member was last heard; INSTANT_PAST if never */
-	int64_t origin_ms; /* the member's wall clock time when this host's lease clock was 0 */
-	struct host_report report;
+	char version[VERSION_BYTES]; /* the last version that was compared; "" if there was none */
 	int64_t off_ms; /* the clock's offset from the median, at the last comparison */
 	/* consecutive comparisons that found the clock off by more than is allowed */
 	uint8_t violations;
@@ -54,17 +54,12 @@ void hosts_open(struct hosts *hosts, const struct hosts_settings *settings);
 /* Call this on each turn of the loop, outside a step. The loop turns with every heartbeat, so the
  * comparison needs no timer, which would wake the process once more. */
 void hosts_turn(struct hosts *hosts, struct instant now);
-/* Adds the clock and version of this host to a page that has room. */
-void hosts_fill_page(const struct hosts *hosts, struct heartbeat *page);
-/* Adds this host's clock and version to a page, for a caller that compares no hosts. `own` has the
- * version of this program. */
-void host_fill_page(const struct host_report *own, struct heartbeat *page);
-/* Takes the clock and version from an admitted page sent by `member`. */
-void hosts_receive(struct hosts *hosts, const struct heartbeat *page, uint8_t member,
-                   struct instant now);
+/* Posts the clock and version of this host. Call it for each page. */
+void hosts_post(struct bulletin *bulletin, struct instant now);
 
-/* Returns the member's last report, or NULL if there is no recent one. */
-const struct host_heard *hosts_find(const struct hosts *hosts, uint8_t member, struct instant now);
+/* Returns the version of the member, which may be this one, or NULL if there is no recent report.
+ * The text is borrowed until the next page is heard. */
+const char *hosts_version(const struct hosts *hosts, uint8_t member, struct instant now);
 /* Writes a sentence such as "the clock of beta is 90s ahead of the others". Returns false if the
  * member's clock is not off. */
 bool hosts_clock_sentence(const struct hosts *hosts, uint8_t member,

@@ -221,7 +221,7 @@ static void judge_role(struct self_check *check, uint8_t r, bool was_active)
 			why = check->lacks[i];
 		may_be_provided |= resource_kind(config->resources[i].type)->may_provide;
 	}
-	check->settings.fitness(check->settings.context, r, FIT_CHECK, why);
+	check->settings.fitness(check->settings.context, r, CONDITION_CHECK, why);
 }
 
 /* A run that is not complete proves of no resource that it lacks nothing. */

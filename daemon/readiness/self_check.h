@@ -46,7 +46,7 @@ struct self_check_settings {
 	const struct config *config; /* all pointers are borrowed until closed */
 	const struct host_role *roles;
 	void *context;
-	fitness_hook *fitness; /* called after each run, with FIT_CHECK */
+	fitness_hook *fitness; /* called after each run, with CONDITION_CHECK */
 	struct log *log;
 	uv_loop_t *loop;
 	/* The worker's arguments (failoverd run OPTION VALUE...), or NULL to never check. */

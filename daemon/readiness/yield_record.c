@@ -45,7 +45,7 @@ static bool has_unknown_node(const struct role_view *view, uint8_t self)
 		const struct candidate_view *node = &view->candidates[i];
 
 		if (node->member != self &&
-		    (!node->reachable || !node->known || unfit_is_transient(node->unfit)))
+		    (!node->reachable || !node->known || node->effect == BARS_BRIEFLY))
 			return true;
 	}
 	return false;
@@ -81,7 +81,7 @@ void yield_record_open(struct yield_record *record, const struct yield_record_se
 			continue;
 		record->recorded |= (uint64_t)1 << r;
 		if (goes_on_yielding(record, r, now))
-			settings->fitness(settings->context, r, FIT_YIELDED, WHY);
+			settings->fitness(settings->context, r, CONDITION_YIELDED, WHY);
 	}
 }
 
@@ -89,10 +89,7 @@ static void update_entry(struct yield_record *record, uint8_t role)
 {
 	const struct yield_record_settings *settings = &record->settings;
 	const char *name = settings->config->setup.roles[role].name;
-	const struct host_role *known = &settings->roles[role];
-	const bool yields = known->unfit[FIT_MATCH][0] != '\0' ||
-	                    known->unfit[FIT_CLOCK][0] != '\0' ||
-	                    known->unfit[FIT_YIELDED][0] != '\0';
+	const bool yields = host_role_has(&settings->roles[role], TRAIT_CARRIED);
 
 	if (yields == ((record->recorded >> role & 1) != 0))
 		return;
@@ -108,9 +105,9 @@ void yield_record_turn(struct yield_record *record, struct instant now)
 	const struct yield_record_settings *settings = &record->settings;
 
 	for (uint8_t r = 0; r < settings->config->setup.role_count; r++) {
-		if (settings->roles[r].unfit[FIT_YIELDED][0] != '\0' &&
+		if (host_role_text(&settings->roles[r], CONDITION_YIELDED)[0] != '\0' &&
 		    !goes_on_yielding(record, r, now))
-			settings->fitness(settings->context, r, FIT_YIELDED, NULL);
+			settings->fitness(settings->context, r, CONDITION_YIELDED, NULL);
 		update_entry(record, r);
 	}
 }

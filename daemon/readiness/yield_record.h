@@ -20,7 +20,7 @@ struct yield_record_settings {
 	const struct matcher *matcher; /* NULL if there are no matches */
 	struct handover *handover;
 	void *context;
-	fitness_hook *fitness; /* called with FIT_YIELDED */
+	fitness_hook *fitness; /* called with CONDITION_YIELDED */
 };
 
 struct yield_record {
@@ -29,12 +29,12 @@ struct yield_record {
 	uint64_t recorded; /* the roles that have an entry in the hand-over record, as bits */
 };
 
-/* Reports FIT_YIELDED for each role that the previous worker yielded. Call this before the first
- * heartbeat. The record owns nothing, and needs no closing. */
+/* Raises CONDITION_YIELDED for each role that the previous worker yielded. Call this before the
+ * first heartbeat. The record owns nothing, and needs no closing. */
 void yield_record_open(struct yield_record *record, const struct yield_record_settings *settings,
                        struct instant now);
 
-/* Withdraws FIT_YIELDED once this worker has read its own matches and has had time to hear the
+/* Ends CONDITION_YIELDED once this worker has read its own matches and has had time to hear the
  * other nodes' reports, or if no other node can own the role. Records which roles this node yields
  * now. Call this in each turn of the loop; it does no I/O. */
 void yield_record_turn(struct yield_record *record, struct instant now);

@@ -26,7 +26,7 @@ struct copies_hooks {
 	bool (*is_maintained)(void *context, uint8_t role);
 	/* reports a resource's state change for the journal */
 	void (*changed)(void *context, const struct resource_change *change);
-	/* reports this node's fitness (FIT_DRIVER) after each driver status */
+	/* reports this node's fitness (CONDITION_DRIVER) after each driver status */
 	fitness_hook *fitness;
 };
 

@@ -510,7 +510,8 @@ static void report_readiness(const struct copy *copy, bool is_unready)
 		? copy->detail
 		: "the replication driver reports that the copy of the data is not ready");
 	if (!copy->is_outgoing)
-		hooks->fitness(hooks->context, copy->role, FIT_DRIVER, is_unready ? why : NULL);
+		hooks->fitness(hooks->context, copy->role, CONDITION_DRIVER,
+		               is_unready ? why : NULL);
 }
 
 /* The command comes first, because other members see only the beginning of a detail. */

@@ -50,7 +50,7 @@ static const char *driver_detail(const struct dataset *s, const struct copy_view
 {
 	return copy->member == s->setup->self
 	           ? copies_text(s->from->copies, s->index)
-	           : resource_news_copy(s->from->resource_news, s->index, copy->member, s->now);
+	           : status_condition(s->from, s->index, copy->member, CONDITION_COPY, s->now);
 }
 
 static bool has_left_set(const struct dataset *s, const struct copy_view *copy)
@@ -356,7 +356,7 @@ const char *status_copy_word(const struct status_sources *from, uint8_t role, ui
 	const struct copy_view *copy = copies_find(&view, node);
 
 	if (copy == NULL)
-		return unfit_word(UNFIT_STALE);
+		return condition_word(CONDITION_STALE);
 	if (!set_has(view.in_sync, node))
 		return sync_word(copy->sync);
 	return copy->fault != FAULT_NONE ? fault_word(copy->fault) : sync_word(SYNC_CATCHING_UP);

@@ -97,9 +97,10 @@ static void mix_role(uint64_t *digest, const struct status_sources *from,
 	mix_all(digest, values, sizeof values);
 	for (uint8_t i = 0; i < role->candidate_count; i++) {
 		const struct candidate_view *node = &role->candidates[i];
-		const uint64_t its[] = {
-		    node->unfit,   node->claim,     node->phase,   node->failures, node->reachable,
-		    node->may_run, node->readiness, node->penalty, node->known,    node->mismatch};
+		const uint64_t its[] = {node->condition,   node->claim,     node->phase,
+		                        node->failures,    node->reachable, node->may_run,
+		                        node->no_takeover, node->penalty,   node->known,
+		                        node->mismatch};
 
 		mix_all(digest, its, sizeof its);
 	}

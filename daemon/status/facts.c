@@ -159,16 +159,10 @@ static void add_unfit(cJSON *json, const struct status_sources *from)
 
 	for (uint8_t r = 0; r < setup->role_count; r++) {
 		const struct setup_role *role = &setup->roles[r];
-		struct host_role own = from->roles[r];
-		char sentence[NAME_BYTES + HOST_ROLE_WHY_BYTES + sizeof ": "];
+		const char *why = host_role_bar(&from->roles[r], TRAIT_OF_UPGRADES);
 
-		own.unfit[FIT_MATCH][0] = own.unfit[FIT_VERSION][0] = '\0';
-		own.unfit[FIT_YIELDED][0] = '\0';
-		if (host_role_why(&own)[0] == '\0' || !setup_role_lists(role, setup->self))
-			continue;
-		(void)snprintf(sentence, sizeof sentence, "%.*s: %.*s", NAME_BYTES, role->name,
-		               HOST_ROLE_WHY_BYTES, host_role_why(&own));
-		json_sentence(list, "%s", sentence);
+		if (why[0] != '\0' && setup_role_lists(role, setup->self))
+			json_sentence(list, "%s: %s", role->name, why);
 	}
 }
 

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "daemon/base/cleanup.h"
 #include "daemon/base/endpoint.h"
 #include "daemon/base/json.h"
 #include "daemon/status/sections.h"
@@ -46,12 +47,13 @@ static void add_role(cJSON *risks, const struct status_sources *from, uint8_t r)
 	const struct setup *setup = &from->config->setup;
 	const struct host_role *role = &from->roles[r];
 	const char *name = setup->roles[r].name, *failure = states_failure(from->states, r);
+	const char *doubt = host_role_text(role, CONDITION_DRIVER);
 
 	if (failure[0] != '\0')
 		json_sentence(risks, "%s: %s; `failoverd clear %s %s` runs the command again", name,
 		              failure, name, setup->members[setup->self].name);
-	if (role->unfit[FIT_DRIVER][0] != '\0' && !role->stands_back)
-		json_sentence(risks, "%s: %s", name, role->unfit[FIT_DRIVER]);
+	if (doubt[0] != '\0' && !role->stands_back)
+		json_sentence(risks, "%s: %s", name, doubt);
 }
 
 /* Reports an address that keeps being removed. One removal is an accident; more mean that it will
@@ -297,32 +299,25 @@ static void add_own(const struct status_health *health, const struct status_sour
 static void add_reported(const struct status_health *health, const struct status_sources *from,
                          uint8_t member, struct instant now)
 {
-	const struct fault_report *report = fault_news_find(from->fault_news, member, now);
-	const char *name = from->config->setup.members[member].name;
+	const struct setup *setup = &from->config->setup;
+	const char *name = setup->members[member].name;
+	const char *problem = bulletin_condition(from->bulletin, member, 0, CONDITION_PROBLEM, now);
+	const char *risk = bulletin_condition(from->bulletin, member, 0, CONDITION_RISK, now);
+	const char *finding = bulletin_condition(from->bulletin, member, 0, CONDITION_FINDING, now);
 	struct peer_view view;
 
 	member_view_peer(from->member, member, now, &view);
 	if (!view.heard)
 		return;
 	add_short_releases(health->risks, from->member, member);
-	if (report == NULL) {
-		const char *finding = fault_news_disagreement(
-		    from->fault_news, member, from->config->setup.timing.lease, now);
-
-		if (finding != NULL)
-			json_sentence(health->risks,
-			              "%s reports: %s (see `failoverd status` there)", name,
-			              finding);
-		return;
-	}
-	cJSON *list = report->problems > 0 ? health->problems : health->risks;
-	const int more = report->problems + report->risks - 1;
-
-	if (more == 0)
-		json_sentence(list, "%s reports: %s", name, report->text);
-	else
-		json_sentence(list, "%s reports: %s (and %d more: see `failoverd status` there)",
-		              name, report->text, more);
+	if (problem[0] != '\0')
+		json_sentence(health->problems, "%s reports: %s", name, problem);
+	else if (risk[0] != '\0')
+		json_sentence(health->risks, "%s reports: %s", name, risk);
+	else if (finding[0] != '\0' &&
+	         first_finding_is_long_absent(from->finding, setup->timing.lease, now))
+		json_sentence(health->risks, "%s reports: %s (see `failoverd status` there)", name,
+		              finding);
 }
 
 void status_faults(const struct status_health *health, const struct status_sources *from,
@@ -333,28 +328,48 @@ void status_faults(const struct status_health *health, const struct status_sourc
 		add_reported(health, from, i, now);
 }
 
-static uint8_t count_of(const cJSON *list)
+struct condition status_own_fault(const struct status_sources *from, struct instant now)
 {
-	const int count = cJSON_GetArraySize(list);
-
-	return (uint8_t)(count < UINT8_MAX ? count : UINT8_MAX);
-}
-
-struct fault_report status_fault_report(const struct status_sources *from, struct instant now)
-{
-	const struct status_health health = {.problems = cJSON_CreateArray(),
-	                                     .risks = cJSON_CreateArray(),
-	                                     .warnings = cJSON_CreateArray()};
+	/* This much of the first fault leaves room to say how many more there are. */
+	constexpr int FIRST_BYTES = CONDITION_TEXT_BYTES - 56;
+	[[gnu::cleanup(cleanup_json)]] cJSON *lists = cJSON_CreateObject();
+	const struct status_health health = {.problems = cJSON_AddArrayToObject(lists, "problems"),
+	                                     .risks = cJSON_AddArrayToObject(lists, "risks"),
+	                                     .warnings = cJSON_AddArrayToObject(lists, "warnings")};
 
 	add_own(&health, from, now);
-	struct fault_report report = {.problems = count_of(health.problems),
-	                              .risks = count_of(health.risks)};
+	const int problems = cJSON_GetArraySize(health.problems);
+	const int more = problems + cJSON_GetArraySize(health.risks) - 1;
 	const char *first = cJSON_GetStringValue(
-	    cJSON_GetArrayItem(report.problems > 0 ? health.problems : health.risks, 0));
+	    cJSON_GetArrayItem(problems > 0 ? health.problems : health.risks, 0));
 
-	(void)snprintf(report.text, sizeof report.text, "%s", first != NULL ? first : "");
-	cJSON_Delete(health.problems);
-	cJSON_Delete(health.risks);
-	cJSON_Delete(health.warnings);
-	return report;
+	if (first == nullptr)
+		return condition_make(CONDITION_NONE, "");
+	struct condition fault =
+	    condition_make(problems > 0 ? CONDITION_PROBLEM : CONDITION_RISK, first);
+
+	if (more > 0)
+		(void)snprintf(fault.text, sizeof fault.text,
+		               "%.*s (and %d more: see `failoverd status` there)", FIRST_BYTES,
+		               first, more);
+	return fault;
+}
+
+const char *status_bar(const struct status_sources *from, uint8_t role, uint8_t node,
+                       struct instant now)
+{
+	const struct setup *setup = &from->config->setup;
+
+	return node == setup->self ? host_role_bar(&from->roles[role], 0)
+	                           : bulletin_bar(from->bulletin, node, setup->roles[role].id, now);
+}
+
+const char *status_condition(const struct status_sources *from, uint8_t role, uint8_t node,
+                             enum condition_code code, struct instant now)
+{
+	const struct setup *setup = &from->config->setup;
+
+	return node == setup->self
+	           ? host_role_text(&from->roles[role], code)
+	           : bulletin_condition(from->bulletin, node, setup->roles[role].id, code, now);
 }

@@ -5,11 +5,15 @@
  */
 
 #include "config/schema.h"
+#include "config/text.h"
 #include "daemon/base/json.h"
+#include "daemon/base/version.h"
 #include "daemon/journal/dates.h"
 #include "daemon/journal/journal.h"
 #include "daemon/status/sections.h"
 #include "daemon/status/status.h"
+#include "proto/state/peers.h"
+#include "proto/wire/wire.h"
 
 /* --- matches, clocks and versions */
 
@@ -81,6 +85,34 @@ static void add_hosts(const struct status_health *health, const struct status_so
 	}
 }
 
+/* Members with another protocol may post in a form that this one skips, so the status knows less
+ * about them. A different version alone is reported by add_hosts. */
+static void add_releases(cJSON *json, cJSON *warnings, const struct status_sources *from,
+                         struct instant now)
+{
+	const struct setup *setup = &from->config->setup;
+	char others[MEMBERS_MAX * (NAME_BYTES + 2)] = "";
+	bool is_mixed = false;
+
+	for (uint8_t i = 0; i < setup->member_count; i++) {
+		const char *version = hosts_version(from->hosts, i, now);
+
+		if (i == setup->self || setup->members[i].is_passive ||
+		    !peer_is_heard(from->member, i, now))
+			continue;
+		is_mixed |= version != nullptr && strcmp(version, failoverd_version) != 0;
+		if (from->member->peers[i].minor != WIRE_MINOR)
+			text_append(others, sizeof others, "%s%s", others[0] != '\0' ? ", " : "",
+			            setup->members[i].name);
+	}
+	json_bool(json, "releases_mixed", is_mixed || others[0] != '\0');
+	if (others[0] != '\0')
+		json_sentence(warnings,
+		              "releases are mixed, so this status may lack faults and reasons: see "
+		              "also `failoverd status` on %s",
+		              others);
+}
+
 /* A mismatch is a risk: the takeover may not work. */
 static void add_matches(cJSON *json, const struct status_health *health,
                         const struct status_sources *from, struct instant now)
@@ -98,6 +130,7 @@ static void add_matches(cJSON *json, const struct status_health *health,
 		add_nodes(match, from, i, now);
 	}
 	add_hosts(health, from, now);
+	add_releases(json, health->warnings, from, now);
 }
 
 /* --- the journal */

@@ -219,17 +219,17 @@ static void add_strays(cJSON *to, const struct status_health *health,
 		return;
 	}
 	member_view_peer(from->member, member, now, &view);
-	for (uint8_t i = 0; view.heard && i < STRAYS_HEARD_MAX; i++) {
-		const struct resource_heard *heard =
-		    resource_news_stray(from->resource_news, member, i, now);
-		const bool runs = heard != NULL && heard->report.state == RESOURCE_STRAY;
+	for (uint8_t i = 0; view.heard && i < from->config->resource_count; i++) {
+		const struct resource_report *stray =
+		    resource_reports_stray(from->resource_reports, i, member, now);
+		const bool runs = stray != NULL && stray->state == RESOURCE_STRAY;
 
-		if (heard == NULL || (runs && !view.stray))
+		if (stray == NULL || (runs && !view.stray))
 			continue;
-		const struct config_resource *resource = &from->config->resources[heard->resource];
+		const struct config_resource *resource = &from->config->resources[i];
 
 		add_stray(runs ? health->problems : health->warnings, resource->name, node, runs,
-		          heard->report.detail);
+		          stray->detail);
 		if (runs)
 			json_sentence(names, "%s", resource->name);
 		is_named = is_named || runs;
@@ -357,11 +357,15 @@ static void add_quarantine(cJSON *to, cJSON *causes, const char *name, struct sp
 		    name, health_seconds(left).text, name);
 }
 
-static void add_version_and_clock(cJSON *json, const struct host_heard *heard)
+static void add_version_and_clock(cJSON *json, const struct hosts *hosts, uint8_t member,
+                                  struct instant now)
 {
-	json_text(json, "version", heard != NULL ? heard->report.version : "", heard != NULL);
-	if (heard != NULL)
-		(void)cJSON_AddNumberToObject(json, "clock_off_ms", (double)heard->off_ms);
+	const char *version = hosts_version(hosts, member, now);
+
+	json_text(json, "version", version != NULL ? version : "", version != NULL);
+	if (version != NULL)
+		(void)cJSON_AddNumberToObject(json, "clock_off_ms",
+		                              (double)hosts->heard[member].off_ms);
 	else
 		json_null(json, "clock_off_ms");
 }
@@ -397,7 +401,7 @@ static void add_member(cJSON *list, const struct status_health *health,
 	json_bool(json, "disbelieved", view.disbelieved);
 	json_bool(json, "too_many_roles", view.crowds);
 	add_quarantine(json, health->causes, setup->members[member].name, view.quarantine);
-	add_version_and_clock(json, hosts_find(from->hosts, member, now));
+	add_version_and_clock(json, from->hosts, member, now);
 	paths = cJSON_AddArrayToObject(json, "paths");
 	for (uint8_t i = 0; i < view.path_count; i++)
 		add_path(paths, from, member, i, &view.paths[i]);

@@ -133,7 +133,7 @@ static void describe_nodes(const struct status_sources *from, uint8_t role,
 	member_view_role(from->member, role, from->member->now, &view);
 	for (uint8_t i = 0; i < view.candidate_count; i++) {
 		const struct candidate_view *node = &view.candidates[i];
-		const char *why = status_lack(from, role, node->member, from->member->now);
+		const char *why = status_bar(from, role, node->member, from->member->now);
 
 		if (!candidate_is_ready(node))
 			text_append(out, COPIES_TEXT_BYTES, "%s%s: %s", out[0] != '\0' ? "; " : "",

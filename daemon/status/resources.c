@@ -95,7 +95,7 @@ static void add_resource(cJSON *list, const struct status_sources *from, uint8_t
 	(void)cJSON_AddStringToObject(json, "type", type_word(config->type));
 	json_bool(json, "critical", config_is_critical(from->config, role, place));
 	(void)cJSON_AddStringToObject(json, "state", resource_word(view.state));
-	add_since(json, resource_news_seconds(&view, now));
+	add_since(json, resource_reports_seconds(&view, now));
 	json_number(json, "restarts", view.restarts);
 	json_text(json, "last_failure", view.last_failure, true);
 	json_bool(json, "failure_ignored", view.is_failure_ignored);
@@ -113,19 +113,11 @@ static void add_resource(cJSON *list, const struct status_sources *from, uint8_t
 	add_repairs(json, &view.repairs, now);
 }
 
-const char *status_lack(const struct status_sources *from, uint8_t role, uint8_t node,
-                        struct instant now)
-{
-	if (node == from->config->setup.self)
-		return host_role_why(&from->roles[role]);
-	return resource_news_why(from->resource_news, role, node, now);
-}
-
 void status_own_detail(cJSON *to, const struct status_sources *from, uint8_t role)
 {
 	const struct host_role *own = &from->roles[role];
 	const struct config_role *config = &from->config->roles[role];
-	const char *detail = host_role_why(own)[0] != '\0' ? host_role_why(own) : own->failure;
+	const char *bar = host_role_bar(own, 0), *detail = bar[0] != '\0' ? bar : own->failure;
 	char use[ADDRESS_USE_TEXT_BYTES];
 
 	for (uint8_t i = 0; detail[0] == '\0' && i < config->resource_count; i++)
@@ -154,19 +146,20 @@ void status_resources(cJSON *to, cJSON *warnings, const struct status_sources *f
 bool status_resource_report(const struct status_sources *from, uint8_t resource, uint8_t owner,
                             struct instant now, struct resource_heard *seen)
 {
-	const struct resource_heard *heard;
 	struct resource_view view;
 
 	if (owner != from->config->setup.self) {
-		heard = resource_news_find(from->resource_news, resource, owner, now);
+		const struct posting_heard *heard =
+		    resource_reports_find(from->resource_reports, resource, owner, now);
+
 		if (heard != NULL)
-			*seen = *heard;
+			*seen = (struct resource_heard){heard->at, heard->posting.as.resource};
 		return heard != NULL;
 	}
 	runner_view(from->runner, resource, &view);
 	*seen = (struct resource_heard){.at = now};
 	seen->report.state = view.state;
-	seen->report.seconds = resource_news_seconds(&view, now);
+	seen->report.seconds = resource_reports_seconds(&view, now);
 	resource_view_text(&view, seen->report.detail, sizeof seen->report.detail);
 	seen->report.maintenance_s = view.maintenance_s;
 	return true;
@@ -244,24 +237,24 @@ static void warn_of_owner(cJSON *problems, const struct status_sources *from, ui
 {
 	const struct setup *setup = &from->config->setup;
 	const char *node = setup->members[owner].name, *name = setup->roles[role].name;
-	struct owner_faults faults = resource_news_faults(from->resource_news, role, owner, now);
-	char unfencing[DETAIL_TEXT_BYTES];
+	const char *unstopped = status_condition(from, role, owner, CONDITION_UNSTOPPED, now);
+	const char *unfencing = status_condition(from, role, owner, CONDITION_OWNER_FENCED, now);
+	char problem[DETAIL_TEXT_BYTES];
 
 	if (owner == setup->self) {
-		const char *unstopped = runner_unstopped(from->runner, role);
-
-		(void)unfencer_problem(*from->unfencer, role, unfencing, sizeof unfencing);
-		faults = (struct owner_faults){unstopped != NULL ? unstopped : "", unfencing};
+		(void)unfencer_problem(*from->unfencer, role, problem, sizeof problem);
+		unfencing = problem;
+		unstopped = runner_unstopped(from->runner, role);
 	}
-	if (faults.unfencing[0] != '\0')
+	if (unfencing[0] != '\0')
 		json_sentence(problems,
 		              "role %s may have no access to its shared storage on %s: %s", name,
-		              node, faults.unfencing);
-	if (faults.unstopped[0] != '\0')
+		              node, unfencing);
+	if (unstopped != NULL && unstopped[0] != '\0')
 		json_sentence(problems,
 		              "resource %s may still run on %s: stopping it after a configuration "
 		              "change failed; stop it by hand, then run `failoverd clear %s %s`",
-		              faults.unstopped, node, name, node);
+		              unstopped, node, name, node);
 }
 
 /* Writes a resource's detail. On the owner this is the full text, which may be longer than fits
@@ -508,11 +501,11 @@ static const char *reason_of_role(const struct status_sources *from, const struc
 	if (view->owner == from->config->setup.self)
 		return runner_maintenance(from->runner, view->setup_role, MAINTENANCE_ROLE)->reason;
 	for (uint8_t i = 0; i < role->resource_count; i++) {
-		const struct resource_heard *heard =
-		    resource_news_find(from->resource_news, role->resources[i], view->owner, now);
+		const struct posting_heard *heard = resource_reports_find(
+		    from->resource_reports, role->resources[i], view->owner, now);
 
-		if (heard != NULL && heard->report.maintenance_s == 0)
-			return heard->report.reason;
+		if (heard != NULL && heard->posting.as.resource.maintenance_s == 0)
+			return heard->posting.as.resource.reason;
 	}
 	return "";
 }

@@ -28,15 +28,14 @@ static void add_detail(cJSON *json, const struct status_sources *from, uint8_t r
 	constraint_text(&from->config->setup, view->constraint, constraint);
 	if (constraint[0] != '\0')
 		json_text(json, "detail", constraint, true);
-	else if (view->unfit == UNFIT_DISK || view->unfit == UNFIT_QUORUM ||
-	         (candidate_is_ready(view) && view->readiness != READY))
-		json_text(json, "detail", readiness_text(view->readiness), true);
+	else if (view->condition == CONDITION_DISK || view->condition == CONDITION_QUORUM ||
+	         (candidate_is_ready(view) && view->no_takeover != CONDITION_NONE))
+		json_text(json, "detail", condition_text(view->no_takeover), true);
 	else if (view->member == from->config->setup.self)
 		status_own_detail(json, from, role);
 	else
-		json_text(json, "detail",
-		          resource_news_why(from->resource_news, role, view->member, now),
-		          view->reachable && view->unfit != UNFIT_NOT);
+		json_text(json, "detail", status_bar(from, role, view->member, now),
+		          view->reachable && view->effect != ALLOWS);
 }
 
 static bool has_penalty(const struct candidate_view *view)
@@ -47,9 +46,7 @@ static bool has_penalty(const struct candidate_view *view)
 static const char *penalty_why(const struct status_sources *from, uint8_t role,
                                const struct candidate_view *view, struct instant now)
 {
-	return view->member == from->config->setup.self
-	           ? from->roles[role].penalty_why
-	           : resource_news_penalty(from->resource_news, role, view->member, now);
+	return status_condition(from, role, view->member, CONDITION_PENALTY, now);
 }
 
 static void add_candidate(cJSON *list, const struct status_sources *from, uint8_t role,
@@ -60,11 +57,12 @@ static void add_candidate(cJSON *list, const struct status_sources *from, uint8_
 	json_member(json, "member", &from->config->setup, view->member);
 	json_bool(json, "ready", candidate_is_ready(view));
 	json_text(json, "reason",
-	          strcmp(candidate_word(view), unfit_word(UNFIT_STALE)) == 0
+	          strcmp(candidate_word(view), condition_word(CONDITION_STALE)) == 0
 	              ? status_copy_word(from, role, view->member, now)
 	              : candidate_word(view),
 	          true);
-	json_text(json, "no_takeover", readiness_word(view->readiness), true);
+	json_text(json, "no_takeover", condition_word(view->no_takeover),
+	          view->no_takeover != CONDITION_NONE);
 	add_detail(json, from, role, view, now);
 	(void)cJSON_AddStringToObject(json, "claim", claim_word(view->claim));
 	(void)cJSON_AddStringToObject(json, "phase", phase_word(view->phase));
@@ -86,7 +84,7 @@ static void add_nodes(cJSON *to, const struct status_sources *from, const struct
 		const char *name = from->config->setup.members[node->member].name;
 
 		if (from->is_overview && candidate_word(node)[0] == '\0' &&
-		    node->readiness == READY)
+		    node->no_takeover == CONDITION_NONE)
 			(void)cJSON_AddItemToArray(list, cJSON_CreateString(name));
 		else
 			add_candidate(list, from, view->setup_role, node, now);
@@ -106,15 +104,12 @@ static void warn_of_unfit(cJSON *list, const struct status_sources *from,
 	for (uint8_t i = 0; i < view->candidate_count; i++) {
 		const struct candidate_view *node = &view->candidates[i];
 		const bool owns = node->member == view->owner;
-		const bool lacks =
-		    node->unfit == UNFIT_RESOURCE || (owns && node->unfit == UNFIT_FOLLOW);
+		const bool lacks = node->condition == CONDITION_RESOURCE ||
+		                   (owns && node->effect == BARS_AS_FOLLOWER);
 
 		if (!node->reachable || !lacks || (owns && !is_deferred))
 			continue;
-		const char *why = node->member == setup->self
-		                      ? host_role_why(&from->roles[view->setup_role])
-		                      : resource_news_why(from->resource_news, view->setup_role,
-		                                          node->member, now);
+		const char *why = status_bar(from, view->setup_role, node->member, now);
 
 		json_sentence(
 		    list, "%s cannot run on %s%s%s%.160s", setup->roles[view->setup_role].name,
@@ -268,7 +263,7 @@ static bool is_followed_nowhere(const struct role_view *view)
 	bool follows = false;
 
 	for (uint8_t i = 0; i < view->candidate_count; i++) {
-		if (view->candidates[i].reachable && view->candidates[i].unfit != UNFIT_FOLLOW)
+		if (view->candidates[i].reachable && view->candidates[i].effect != BARS_AS_FOLLOWER)
 			return false;
 		follows |= view->candidates[i].reachable;
 	}
@@ -346,7 +341,7 @@ static uint8_t drained_node(const struct role_view *view)
 
 		if (candidate_is_ready(node))
 			return NO_MEMBER;
-		if (node->reachable && node->unfit == UNFIT_PAUSED)
+		if (node->reachable && node->effect == BARS_PAUSED)
 			drained = node->member;
 	}
 	return drained;
@@ -421,9 +416,10 @@ void status_forecast_reason(const struct setup *setup, const struct forecast_rol
 	else if (role->is_uncertain)
 		(void)snprintf(out, FORECAST_TEXT_BYTES, "%s does not receive the heartbeats of %s",
 		               setup->members[role->deaf].name, setup->members[role->unheard].name);
-	else if (role->readiness != READY)
+	else if (role->no_takeover != CONDITION_NONE)
 		(void)snprintf(out, FORECAST_TEXT_BYTES, "%s: %s",
-		               setup->members[role->unready].name, readiness_text(role->readiness));
+		               setup->members[role->unready].name,
+		               condition_text(role->no_takeover));
 	else
 		constraint_text(setup, role->constraint, out);
 }
@@ -439,13 +435,13 @@ static void warn_of_exposure(cJSON *outages, const struct setup *setup,
 	const bool is_last_voter = self->voters_heard <= self->votes_needed && !setup->is_pair &&
 	                           (self->voters_total > 1 || self->file_voters_differ);
 	const bool lacks_votes =
-	    exposure->example != view->owner || exposure->result.readiness == READINESS_QUORUM;
+	    exposure->example != view->owner || exposure->result.no_takeover == CONDITION_QUORUM;
 	const bool is_uncertain = exposure->result.is_uncertain;
 	char reason[FORECAST_TEXT_BYTES];
 
 	if (exposure->fatal == 0 || self->disarmed_for.ns > 0 || (lacks_votes && is_last_voter))
 		return;
-	if (exposure->result.readiness == READINESS_LIMIT && view->flaps_for.ns > 0) {
+	if (exposure->result.no_takeover == CONDITION_LIMIT && view->flaps_for.ns > 0) {
 		json_sentence(
 		    outages,
 		    "%s has failed over as often as failover_limit allows: for %s no other node "
@@ -502,7 +498,7 @@ static void warn_of_failures(const struct status_health *health, const struct st
 		if (candidate->retry_in.ns > 0 && view->wanted == WANTED_STARTED)
 			(void)snprintf(retry, sizeof retry, ", %s in %s",
 			               view->owner == NO_MEMBER ? "retry" : "eligible again", wait);
-		json_sentence(view->owner == NO_MEMBER || candidate->unfit == UNFIT_FAILED
+		json_sentence(view->owner == NO_MEMBER || candidate->condition == CONDITION_FAILED
 		                  ? health->causes
 		                  : health->warnings,
 		              "%s failed on %s %u time%s%s%s; `failoverd clear %s %s` once the "
@@ -615,7 +611,7 @@ static bool are_standbys_drained(const struct role_view *view, const struct expo
 		const struct candidate_view *node = &view->candidates[i];
 
 		if (node->member != view->owner &&
-		    (!node->reachable || node->unfit != UNFIT_PAUSED || node->failures > 0))
+		    (!node->reachable || node->effect != BARS_PAUSED || node->failures > 0))
 			return false;
 	}
 	return view->candidate_count > 1 && exposure->fatal == 1U << view->owner &&

@@ -120,13 +120,17 @@ void status_copies(cJSON *to, const struct status_sources *from, uint8_t role, s
  * risk. */
 void status_judge_copies(const struct status_health *health, const struct status_sources *from,
                          const struct role_view *role, struct instant now);
-/* Returns the word for a node's copy. It is shown in place of the word for UNFIT_STALE, which
+/* Returns the word for a node's copy. It is shown in place of the word for CONDITION_STALE, which
  * covers every copy that cannot be promoted now. */
 const char *status_copy_word(const struct status_sources *from, uint8_t role, uint8_t node,
                              struct instant now);
 
-/* --- faults.c: reports the faults that this member observes, and those that others have sent */
+/* --- faults.c */
 
+/* Returns the text of one of the node's conditions for a role of the configuration, or "". */
+const char *status_condition(const struct status_sources *from, uint8_t role, uint8_t node,
+                             enum condition_code code, struct instant now);
+/* Reports the faults that this member observes, and those that others have sent. */
 void status_faults(const struct status_health *health, const struct status_sources *from,
                    struct instant now);
 

@@ -140,7 +140,7 @@ static struct status_health add_sections(cJSON *json, const struct status_source
 }
 
 void status_first_finding(const struct status_sources *from, struct instant now,
-                          char out[FAULT_TEXT_BYTES])
+                          char out[CONDITION_TEXT_BYTES])
 {
 	struct status_sources overview = *from;
 	cJSON *json = cJSON_CreateObject();
@@ -153,7 +153,7 @@ void status_first_finding(const struct status_sources *from, struct instant now,
 	    cJSON_GetArraySize(health.problems) > 0 ? health.problems : health.risks;
 	const char *first = cJSON_GetStringValue(cJSON_GetArrayItem(list, 0));
 
-	(void)snprintf(out, FAULT_TEXT_BYTES, "%s", first != NULL ? first : "");
+	(void)snprintf(out, CONDITION_TEXT_BYTES, "%s", first != NULL ? first : "");
 	cJSON_Delete(json);
 }
 

@@ -17,9 +17,9 @@
 #include "daemon/journal/journal.h"
 #include "daemon/notify/notifier.h"
 #include "daemon/notify/states.h"
-#include "daemon/peers/fault_news.h"
+#include "daemon/peers/bulletin.h"
 #include "daemon/peers/mtu_prober.h"
-#include "daemon/peers/resource_news.h"
+#include "daemon/peers/resource_reports.h"
 #include "daemon/peers/udp/net.h"
 #include "daemon/readiness/host_role.h"
 #include "daemon/readiness/hosts.h"
@@ -32,6 +32,7 @@
 #include "daemon/resource/standby/strays.h"
 #include "daemon/state/rehearsals.h"
 #include "daemon/state/store.h"
+#include "daemon/status/first_finding.h"
 #include "daemon/vote_store/passive.h"
 #include "proto/base/clock.h"
 #include "proto/explain/copies_view.h"
@@ -55,7 +56,8 @@ struct status_sources {
 	const struct copies *copies; /* may be NULL */
 	const struct strays *strays;
 	const struct address_use *address_use; /* may be NULL */
-	const struct resource_news *resource_news;
+	const struct bulletin *bulletin;
+	const struct resource_reports *resource_reports;
 	const struct activities *activities;
 	const struct planned *planned;
 	const struct matcher *matcher; /* may be NULL where nothing is compared */
@@ -65,7 +67,7 @@ struct status_sources {
 	const struct passive_witness *witness; /* NULL if there is no passive witness */
 	const struct notifier *notifier;       /* may be NULL */
 	const struct states *states;           /* may be NULL */
-	const struct fault_news *fault_news;
+	const struct first_finding *finding;
 	const struct mtu_prober *mtu_prober;
 	const struct self_check *self_check;
 	const struct rehearsals *rehearsals;
@@ -87,13 +89,14 @@ enum { STATUS_SCHEMA = 1 };
 /* Builds the status document, which the caller frees. Returns NULL if memory runs out. */
 cJSON *status_json(const struct status_sources *from, struct instant now);
 
-/* Summarizes the faults that only this member can observe, for its heartbeats. */
-struct fault_report status_fault_report(const struct status_sources *from, struct instant now);
+/* Returns the worst of the faults that only this member can observe, for the other members: as
+ * CONDITION_PROBLEM or CONDITION_RISK, or CONDITION_NONE if there is none. */
+struct condition status_own_fault(const struct status_sources *from, struct instant now);
 
 /* Writes the first problem of the status, or else its first risk, or "". Faults that members
  * report to each other are left out, or two members would keep repeating each other's report. */
 void status_first_finding(const struct status_sources *from, struct instant now,
-                          char out[FAULT_TEXT_BYTES]);
+                          char out[CONDITION_TEXT_BYTES]);
 
 /* Returns a digest that changes when the status document does, apart from times, counters and the
  * findings about this host. It is far cheaper than the document. */
@@ -105,13 +108,14 @@ uint64_t status_digest(const struct status_sources *from, struct instant now);
 
 /* --- parts of it that answers to commands also use */
 
+/* Returns what keeps the node, which may be this one, from a role of the configuration, in the
+ * node's own words, or "" if that is not known. The text is borrowed. */
+const char *status_bar(const struct status_sources *from, uint8_t role, uint8_t node,
+                       struct instant now);
 /* Fills in *seen with a resource as its owner last reported it, or as it is now if this node is the
  * owner (then without the reason). Returns false if nothing is known. */
 bool status_resource_report(const struct status_sources *from, uint8_t resource, uint8_t owner,
                             struct instant now, struct resource_heard *seen);
-/* Returns what keeps the node from running the role, or "" if that is not known. */
-const char *status_lack(const struct status_sources *from, uint8_t role, uint8_t node,
-                        struct instant now);
 /* If a passive witness has no vote, adds a sentence that says how to restore it. */
 void status_witness_no_vote(cJSON *list, const struct status_sources *from, struct instant now);
 

@@ -17,7 +17,6 @@
 #include <string.h>
 
 #include "daemon/base/endpoint.h"
-#include "daemon/base/version.h"
 #include "daemon/io/file.h"
 #include "daemon/io/log.h"
 #include "daemon/platform/platform.h"
@@ -46,7 +45,7 @@ struct incarnation {
 	struct member member;
 	struct statement statement;
 	struct admission admission;
-	struct fault_news fault_news;
+	struct bulletin bulletin;
 	struct peer_place peers[MEMBERS_MAX];
 	struct setup setup;
 };
@@ -113,12 +112,11 @@ static void send_pages(struct cluster *cluster)
 	struct cluster_context *context = cluster->context;
 	struct incarnation *incarnation = cluster->incarnation;
 	const struct instant now = platform_now();
-	struct host_report own = {0};
 	struct error error;
 
-	memcpy(own.version, failoverd_version, strnlen(failoverd_version, sizeof own.version - 1));
 	while (!cluster->is_broken && member_next_page(&incarnation->member, now, &context->page)) {
-		host_fill_page(&own, &context->page);
+		hosts_post(&incarnation->bulletin, now);
+		bulletin_fill_page(&incarnation->bulletin, &context->page, now);
 		if (statement_add(&incarnation->statement, &context->page, context->secret,
 		                  &error) != CODE_OK)
 			log_write(context->log, LEVEL_ERROR,
@@ -246,8 +244,8 @@ static void hear_page(struct cluster *cluster, struct message *message)
 	    &incarnation->admission, message, member_heard(&incarnation->member), page, NULL);
 
 	if (refusal == REFUSAL_NONE) {
-		fault_news_hear(&incarnation->fault_news, page, message->arrival.source,
-		                message->arrival.at);
+		(void)bulletin_hear(&incarnation->bulletin, page, message->arrival.source,
+		                    message->arrival.at);
 		event.as.heartbeat.page = page;
 		event.as.heartbeat.sender = message->arrival.source;
 		event.as.heartbeat.path = message->arrival.path;
@@ -388,7 +386,7 @@ struct cluster_sources cluster_sources(const struct cluster *cluster)
 	    .setup = &cluster->incarnation->setup,
 	    .member = &cluster->incarnation->member,
 	    .admission = &cluster->incarnation->admission,
-	    .fault_news = &cluster->incarnation->fault_news,
+	    .bulletin = &cluster->incarnation->bulletin,
 	    .trouble = cluster->is_broken ? "this witness is restarting after an internal error"
 	                                  : store_trouble(cluster->store),
 	    .why_path_down = why_path_down(cluster),
@@ -428,8 +426,10 @@ static struct incarnation *make_incarnation(const struct cluster_context *contex
 
 static void end_incarnation(struct incarnation *incarnation)
 {
-	if (incarnation != NULL)
+	if (incarnation != NULL) {
 		sodium_memzero(&incarnation->admission, offsetof(struct admission, held));
+		bulletin_close(&incarnation->bulletin);
+	}
 	platform_pages_return(incarnation, sizeof *incarnation);
 }
 
@@ -453,6 +453,7 @@ static void begin_incarnation(struct cluster *cluster, struct incarnation *incar
 
 	end_incarnation(cluster->incarnation);
 	cluster->incarnation = incarnation;
+	incarnation->bulletin.ignored = ~(1U << POSTING_CONDITION);
 	cluster->has_begun = cluster->is_broken = false;
 	agenda_set(&cluster->context->agenda, &cluster->deadline, INSTANT_NEVER);
 	cluster_write_state(cluster);

@@ -11,7 +11,7 @@
 
 #include "config/address.h"
 #include "config/config.h"
-#include "daemon/peers/fault_news.h"
+#include "daemon/peers/bulletin.h"
 #include "daemon/state/store.h"
 #include "daemon/witness/agenda.h"
 #include "proto/base/error.h"
@@ -84,7 +84,7 @@ struct cluster_sources {
 	const struct setup *setup;
 	const struct member *member;
 	const struct admission *admission;
-	const struct fault_news *fault_news;
+	const struct bulletin *bulletin;
 	const char *trouble;       /* a problem with the state file or this program, or NULL */
 	const char *why_path_down; /* why the first failed path is down; NULL if all are up */
 };

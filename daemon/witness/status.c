@@ -95,7 +95,7 @@ static bool find_unfit(const struct cluster_sources *from, struct instant now,
 
 		member_view_role(from->member, r, now, &view);
 		for (uint8_t i = 0; view.owner != NO_MEMBER && i < view.candidate_count; i++) {
-			if (view.candidates[i].unfit != UNFIT_RESOURCE)
+			if (view.candidates[i].condition != CONDITION_RESOURCE)
 				continue;
 			(void)snprintf(reason, VIEW_REASON_BYTES, "role %s cannot run on node %s",
 			               from->setup->roles[r].name,
@@ -113,13 +113,17 @@ static enum health judge_reports(const struct cluster_sources *from, struct inst
 	enum health health = find_unfit(from, now, reason) ? CLUSTER_RISK : CLUSTER_GOOD;
 
 	for (uint8_t i = 0; i < from->setup->member_count && health != CLUSTER_BAD; i++) {
-		const struct fault_report *report = fault_news_find(from->fault_news, i, now);
+		const char *problem =
+		    bulletin_condition(from->bulletin, i, 0, CONDITION_PROBLEM, now);
+		const char *fault = problem[0] != '\0' ? problem
+		                                       : bulletin_condition(from->bulletin, i, 0,
+		                                                            CONDITION_RISK, now);
 
-		if (report == NULL)
+		if (fault[0] == '\0')
 			continue;
-		health = report->problems > 0 ? CLUSTER_BAD : CLUSTER_RISK;
+		health = problem[0] != '\0' ? CLUSTER_BAD : CLUSTER_RISK;
 		(void)snprintf(reason, VIEW_REASON_BYTES, "%s reports: %s",
-		               from->setup->members[i].name, report->text);
+		               from->setup->members[i].name, fault);
 	}
 	return health;
 }

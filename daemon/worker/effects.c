@@ -179,7 +179,7 @@ static void add_copies(struct daemon *daemon, const struct decision *decision,
 	char outage[COPIES_TEXT_BYTES];
 
 	if (decision->kind != DECISION_UNOWNED || decision->detail != OBSTACLE_UNFIT ||
-	    decision->count != UNFIT_STALE)
+	    decision->count != CONDITION_STALE)
 		return;
 	const struct status_sources sources = hooks->sources(hooks->context);
 
@@ -321,40 +321,19 @@ static bool next_page(struct daemon *daemon, struct instant now, struct heartbea
 	return is_made;
 }
 
-static void add_faults(struct daemon *daemon, uint8_t role, struct instant now)
+/* Fills the rest of the heartbeat page with postings, which no vote depends on. */
+static void add_reports(struct daemon *daemon, bool is_first, struct instant now)
 {
-	const char *unstopped = runner_unstopped(daemon->runner, role);
-	char unfencing[RESOURCE_DETAIL_BYTES];
-	const struct owner_faults faults = {unstopped != NULL ? unstopped : "", unfencing};
-
-	(void)unfencer_problem(daemon->unfencer, role, unfencing, sizeof unfencing);
-	resource_news_add_faults(&daemon->resource_news, role, faults, &daemon->page, now);
-}
-
-/* Fills the rest of the heartbeat page with informational reports, which no decision depends on. */
-static void add_reports(struct daemon *daemon, struct instant now)
-{
-	hosts_fill_page(&daemon->hosts, &daemon->page);
-	fault_news_fill_page(&daemon->fault_news, &daemon->page, now);
-	matcher_fill_page(daemon->matcher, &daemon->page, now);
-	resource_news_fill_page(&daemon->resource_news,
-	                        (struct resource_source){recheck, find_stray, daemon},
-	                        &daemon->leases, &daemon->page, now);
-	activities_fill_page(&daemon->activities, &daemon->member, &daemon->page, now);
-	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
-		add_faults(daemon, r, now);
-	for (uint8_t r = 0; daemon->copies != NULL && r < daemon->config.setup.role_count; r++)
-		resource_news_add_copy(&daemon->resource_news, r, copies_text(daemon->copies, r),
-		                       &daemon->page, now);
-	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++) {
-		const char *why = host_role_why(&daemon->roles[r]);
-
-		if (why[0] != '\0')
-			resource_news_add_why(&daemon->resource_news, r, why, &daemon->page, now);
-		else
-			resource_news_add_penalty(&daemon->resource_news, r,
-			                          daemon->roles[r].penalty_why, &daemon->page, now);
+	hosts_post(&daemon->bulletin, now);
+	resource_reports_post(&daemon->resource_reports,
+	                      (struct resource_source){recheck, find_stray, daemon},
+	                      &daemon->leases, now);
+	if (is_first) {
+		matcher_post(daemon->matcher, now);
+		conditions_post(daemon, now);
 	}
+	bulletin_fill_page(&daemon->bulletin, &daemon->page, now);
+	activities_fill_page(&daemon->activities, &daemon->member, &daemon->page, now);
 }
 
 /* Evaluates the status for the other members. This takes as long as a status request, so it is
@@ -362,15 +341,15 @@ static void add_reports(struct daemon *daemon, struct instant now)
 static void observe_status(struct daemon *daemon, const struct status_sources *sources,
                            struct instant now)
 {
-	char finding[FAULT_TEXT_BYTES];
+	char finding[CONDITION_TEXT_BYTES];
 
 	if (instant_before(now, daemon->self_check.calm_at))
-		fault_news_forget_finding(&daemon->fault_news);
+		daemon->finding.since = (struct instant){};
 	if (instant_before(now, instant_later(daemon->finding_at, daemon->self_check.calm_at)))
 		return;
 	status_first_finding(sources, now, finding);
-	fault_news_set_finding(&daemon->fault_news, finding, now);
-	daemon->finding_at = instant_plus(now, span_ms(FAULT_NEWS_FINDING_MS));
+	first_finding_set(&daemon->finding, finding, now);
+	daemon->finding_at = instant_plus(now, span_ms(FINDING_INTERVAL_MS));
 }
 
 void effects_observe(struct daemon *daemon)
@@ -381,12 +360,11 @@ void effects_observe(struct daemon *daemon)
 	if (instant_before(now, daemon->observe_at))
 		return;
 	const struct status_sources sources = hooks->sources(hooks->context);
-	const struct fault_report faults = status_fault_report(&sources, now);
 
 	daemon->observe_at = instant_plus(now, span_ms(MTU_RETRY_MS));
 	progress_observe(&daemon->activities, &sources, now);
 	observe_status(daemon, &sources, now);
-	fault_news_set(&daemon->fault_news, &faults, now);
+	daemon->fault = status_own_fault(&sources, now);
 	mtu_prober_send(&daemon->mtu_prober, now);
 	self_check_turn(&daemon->self_check, now);
 }
@@ -400,9 +378,9 @@ static void send_pages(struct daemon *daemon, struct heartbeat *page)
 	struct error error;
 
 	daemon->is_publishing = true;
-	while (next_page(daemon, now, page)) {
+	for (bool is_first = true; next_page(daemon, now, page); is_first = false) {
 		if (page == &daemon->page && !is_closing(daemon))
-			add_reports(daemon, now);
+			add_reports(daemon, is_first, now);
 		if (statement_add(&daemon->statement, page, daemon->secret, &error) != CODE_OK)
 			log_write(daemon->log, LEVEL_ERROR, "a heartbeat page was not sent: %s",
 			          error.text);

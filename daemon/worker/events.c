@@ -160,7 +160,7 @@ static void hear_page(struct daemon *daemon, const struct message *message)
 	const struct instant now = message->arrival.at;
 	const uint64_t roles_up = journal_roles_up(&daemon->member, sender);
 	const uint64_t interrupted =
-	    resource_news_interrupted(&daemon->resource_news, roles_up, sender);
+	    resource_reports_interrupted(&daemon->resource_reports, roles_up, sender, now);
 	struct event event = {.kind = EVENT_HEARTBEAT};
 
 	event.as.heartbeat.page = &daemon->page;
@@ -171,10 +171,9 @@ static void hear_page(struct daemon *daemon, const struct message *message)
 	if (daemon->page.stamp.incarnation >
 	    member_heard(&daemon->member)[sender].newest.incarnation)
 		journal_restart(daemon->journal, &daemon->member, sender, daemon->page.abstaining);
-	resource_news_hear(&daemon->resource_news, &daemon->page, sender, now);
-	matcher_receive(daemon->matcher, &daemon->page, sender, now);
-	fault_news_hear(&daemon->fault_news, &daemon->page, sender, now);
-	hosts_receive(&daemon->hosts, &daemon->page, sender, now);
+	if ((bulletin_hear(&daemon->bulletin, &daemon->page, sender, now) >> POSTING_MATCH & 1) !=
+	    0)
+		matcher_wake(daemon->matcher);
 	activities_hear(&daemon->activities, &daemon->member, &daemon->page, sender, now);
 	recorder_hear(daemon->recorder, message->body.bytes, message->body.length);
 	events_step(daemon, event);
@@ -338,7 +337,7 @@ enum code events_open_self_fencing(struct daemon *daemon, struct error *error)
 	    .state_dir = daemon->state_dir,
 	    .run_dir = daemon->run_dir,
 	    .context = daemon,
-	    .fitness = events_fitness,
+	    .fitness = conditions_raise,
 	    .watchdog_works = watchdog_works,
 	    .release_needed = release_needed,
 	    .gate_checked = events_gates,
@@ -388,57 +387,6 @@ enum code events_open_fencer(struct daemon *daemon, struct error *error)
 	return fencer_open(&daemon->fencer, &settings, error);
 }
 
-/* --- why roles cannot run here */
-
-/* Reports the role's fitness to the member, and logs a new obstacle. `before` is what host_role_why
- * returned before the change. */
-static void report_fitness(struct daemon *daemon, uint8_t role, const char *before)
-{
-	const struct host_role *known = &daemon->roles[role];
-	const char *after = host_role_why(known);
-	struct event event = {.kind = EVENT_FITNESS};
-
-	event.as.fitness.role = role;
-	event.as.fitness.fit = after[0] == '\0';
-	event.as.fitness.follows =
-	    host_role_lacks_only(known, FIT_RESOURCES) && runner_only_follows(daemon->runner, role);
-	event.as.fitness.yields = host_role_only_yields(known);
-	event.as.fitness.is_checking = host_role_lacks_only(known, FIT_CHECKING);
-	if (after[0] != '\0' && strcmp(before, after) != 0 && !event.as.fitness.is_checking) {
-		log_write(daemon->log, LEVEL_WARNING,
-		          "%s: running this role is not possible here: %s",
-		          daemon->config.setup.roles[role].name, after);
-		journal_unable(daemon->journal, &daemon->config, role, after);
-	}
-	events_step(daemon, event);
-}
-
-void events_fitness(void *context, uint8_t role, enum fitness_source source, const char *why)
-{
-	struct daemon *daemon = context;
-	char before[HOST_ROLE_WHY_BYTES];
-
-	(void)snprintf(before, sizeof before, "%s", host_role_why(&daemon->roles[role]));
-	if (host_role_set(&daemon->roles[role], source, why) && daemon->runner != NULL)
-		report_fitness(daemon, role, before);
-}
-
-static void weigh_predictions(struct daemon *daemon, uint8_t role)
-{
-	struct host_role *known = &daemon->roles[role];
-	struct role_view view;
-
-	if (!known->stands_back && !host_role_is_doubted(known))
-		return;
-	member_view_role(&daemon->member, role, platform_now(), &view);
-	if (host_role_must_stand_back(known, &view) == known->stands_back)
-		return;
-	const char *before = host_role_why(known);
-
-	known->stands_back = !known->stands_back;
-	report_fitness(daemon, role, before);
-}
-
 /* --- time */
 
 static void wake_up(void *context)
@@ -463,8 +411,7 @@ static void arm_deadline(uv_prepare_t *prepare)
 	yield_record_turn(&daemon->yield_record, platform_now());
 	standby_report(daemon->standby);
 	slow_stops_turn(&daemon->self_fencing.slow_stops);
-	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
-		weigh_predictions(daemon, r);
+	conditions_turn(daemon);
 	effects_send(daemon);
 	effects_prepare(daemon);
 	effects_observe(daemon);
@@ -672,9 +619,14 @@ static void stuck(void *context, uint8_t role)
 
 static void fitness(void *context, uint8_t role, bool fit, const char *why)
 {
+	const struct daemon *daemon = context;
+	struct condition condition = condition_make(CONDITION_RESOURCE, fit ? NULL : why);
+
 	if (!fit)
 		refresh_maintenance(context, role);
-	events_fitness(context, role, FIT_RESOURCES, fit ? NULL : why);
+	if (daemon->runner != NULL && runner_only_follows(daemon->runner, role))
+		condition.effect = BARS_AS_FOLLOWER;
+	conditions_set(context, role, &condition);
 	if (fit)
 		refresh_maintenance(context, role);
 }
@@ -683,11 +635,13 @@ static void penalty(void *context, uint8_t role, uint16_t sum, const char *why,
                     struct penalty_waits waits)
 {
 	struct daemon *daemon = context;
-	char *known = daemon->roles[role].penalty_why;
+	const struct condition condition = condition_make(CONDITION_PENALTY, why);
 	const uint16_t before = daemon->member.roles[role].penalty;
 
 	daemon->roles[role].penalty = sum;
-	(void)snprintf(known, HOST_ROLE_WHY_BYTES, "%s", why);
+	(void)host_role_set(&daemon->roles[role], &condition);
+	const char *known = host_role_text(&daemon->roles[role], CONDITION_PENALTY);
+
 	events_step(daemon,
 	            (struct event){.kind = EVENT_PENALTY, .as.penalty = {role, sum, known, waits}});
 	effects_note_penalty(daemon, role, before);
@@ -790,7 +744,7 @@ enum code events_open_copies(struct daemon *daemon, struct error *error)
 	    .net = daemon->net,
 	    .admission = &daemon->admission,
 	    .replicated = &replicated_ops,
-	    .hooks = {daemon, copy_heard, is_copy_maintained, changed, events_fitness},
+	    .hooks = {daemon, copy_heard, is_copy_maintained, changed, conditions_raise},
 	};
 
 	return copies_open(&daemon->copies, &settings, error);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The root object of the worker process. Only worker.c, wiring.c, events.c and effects.c include
- * it; every other part gets settings and hooks.
+ * The root object of the worker process. Only worker.c, wiring.c, events.c, effects.c and
+ * conditions.c include it; every other part gets settings and hooks.
  *
  *   struct daemon
  *   ├─ config, secret          what was read at start
@@ -28,7 +28,7 @@
  *   │  ├─ matcher              what should be the same on all nodes of a role
  *   │  ├─ hosts                wall clocks and versions of the members
  *   │  ├─ yield_record         the roles that the previous worker left to other nodes
- *   │  ├─ fault_news           the faults that each member observes
+ *   │  ├─ bulletin             what members post about themselves beside their votes
  *   │  ├─ activities           how far each node has come with each role
  *   │  ├─ mtu_prober           whether the networks carry long datagrams
  *   │  ├─ copies               of replicated data
@@ -70,10 +70,10 @@
 #include "daemon/notify/notifier.h"
 #include "daemon/notify/states.h"
 #include "daemon/peers/activities.h"
-#include "daemon/peers/fault_news.h"
+#include "daemon/peers/bulletin.h"
 #include "daemon/peers/mtu_prober.h"
 #include "daemon/peers/remote.h"
-#include "daemon/peers/resource_news.h"
+#include "daemon/peers/resource_reports.h"
 #include "daemon/peers/udp/net.h"
 #include "daemon/platform/loop.h"
 #include "daemon/readiness/host_role.h"
@@ -91,6 +91,7 @@
 #include "daemon/state/rehearsals.h"
 #include "daemon/state/store.h"
 #include "daemon/state/suspension.h"
+#include "daemon/status/first_finding.h"
 #include "daemon/vote_store/passive.h"
 #include "daemon/worker/realtime.h"
 #include "daemon/worker/refused_log.h"
@@ -157,7 +158,8 @@ struct daemon {
 	struct refused_log refused_log;
 	struct realtime realtime;
 	struct strays strays;
-	struct resource_news resource_news;
+	struct bulletin bulletin;
+	struct resource_reports resource_reports;
 	struct activities activities;
 	struct planned planned;
 	struct net *net;                 /* owned */
@@ -168,7 +170,8 @@ struct daemon {
 	struct matcher *matcher;         /* owned; NULL if nothing is compared between nodes */
 	struct hosts hosts;
 	struct yield_record yield_record;
-	struct fault_news fault_news;
+	struct first_finding finding;
+	struct condition fault; /* the worst fault that only this member observes */
 	struct mtu_prober mtu_prober;
 	struct instant finding_at; /* when the status is next evaluated for the other members */
 	struct instant observe_at; /* when effects_observe next checks for faults */
@@ -235,9 +238,6 @@ void effects_wake_writers(struct daemon *daemon, bool is_urgent);
 
 /* Timestamps the event, steps the member and applies the effects. Not reentrant. */
 void events_step(struct daemon *daemon, struct event event);
-/* Reports a change of this node's fitness for a role to the member. During daemon_open it only
- * records the reason, which the resources' first report then passes on. */
-fitness_hook events_fitness;
 /* Tells the runner which roles are wanted, and which node owns them. */
 void events_demand(struct daemon *daemon);
 /* Reports the maintenance of adopted roles to the member. Must precede any event that could move
@@ -261,6 +261,18 @@ enum code events_open_renewer(struct daemon *daemon, struct error *error);
 enum code events_open_self_fencing(struct daemon *daemon, struct error *error);
 enum code events_open_copies(struct daemon *daemon, struct error *error);
 enum code events_open_fencer(struct daemon *daemon, struct error *error);
+
+/* --- conditions.c; `context` is the daemon */
+
+/* Raises or ends a condition of a role, and reports the effect to the member. During daemon_open it
+ * only records the condition, which the resources' first report then passes on. */
+void conditions_set(void *context, uint8_t role, const struct condition *condition);
+/* Does the same for a condition with the effect of its row. */
+fitness_hook conditions_raise;
+/* Decides whether the predictions bar this node now. Called before the event loop sleeps. */
+void conditions_turn(struct daemon *daemon);
+/* Posts all conditions in the bulletin. Called for each heartbeat. */
+void conditions_post(struct daemon *daemon, struct instant now);
 
 /* --- wiring.c */
 

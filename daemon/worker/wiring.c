@@ -64,7 +64,8 @@ static struct status_sources status_sources(void *context)
 	    .copies = daemon->copies,
 	    .strays = &daemon->strays,
 	    .address_use = daemon->address_use,
-	    .resource_news = &daemon->resource_news,
+	    .bulletin = &daemon->bulletin,
+	    .resource_reports = &daemon->resource_reports,
 	    .activities = &daemon->activities,
 	    .planned = &daemon->planned,
 	    .matcher = daemon->matcher,
@@ -74,7 +75,7 @@ static struct status_sources status_sources(void *context)
 	    .witness = daemon->witness,
 	    .notifier = daemon->notifier,
 	    .states = daemon->states,
-	    .fault_news = &daemon->fault_news,
+	    .finding = &daemon->finding,
 	    .mtu_prober = &daemon->mtu_prober,
 	    .self_check = &daemon->self_check,
 	    .rehearsals = &daemon->rehearsals,
@@ -303,18 +304,10 @@ static enum code open_unfencer(struct daemon *daemon, struct error *error)
 	    .log = daemon->log,
 	    .loop = &daemon->loop,
 	    .context = daemon,
-	    .fitness = events_fitness,
+	    .fitness = conditions_raise,
 	};
 
 	return unfencer_open(&daemon->unfencer, &settings, error);
-}
-
-static void match_fitness(void *context, uint8_t role, const char *why, bool is_last_resort)
-{
-	struct daemon *daemon = context;
-
-	daemon->roles[role].is_last_resort = is_last_resort;
-	events_fitness(daemon, role, FIT_MATCH, why);
 }
 
 static enum code open_news(struct daemon *daemon, struct error *error)
@@ -323,20 +316,22 @@ static enum code open_news(struct daemon *daemon, struct error *error)
 	    .config = &daemon->config,
 	    .member = &daemon->member,
 	    .admission = &daemon->admission,
+	    .bulletin = &daemon->bulletin,
 	    .log = daemon->log,
 	    .loop = &daemon->loop,
 	    .context = daemon,
-	    .fitness = match_fitness,
+	    .raise = conditions_set,
 	};
 	const struct hosts_settings hosts = {
+	    .bulletin = &daemon->bulletin,
 	    .config = &daemon->config,
 	    .member = &daemon->member,
 	    .log = daemon->log,
 	    .context = daemon,
-	    .fitness = events_fitness,
+	    .fitness = conditions_raise,
 	};
 
-	resource_news_open(&daemon->resource_news, &daemon->config);
+	resource_reports_open(&daemon->resource_reports, &daemon->config, &daemon->bulletin);
 	planned_init(&daemon->planned);
 	daemon->mtu_prober = (struct mtu_prober){
 	    .member = &daemon->member, .admission = &daemon->admission, .net = daemon->net};
@@ -353,7 +348,7 @@ static enum code open_yield_record(struct daemon *daemon, struct error *error)
 	    .matcher = daemon->matcher,
 	    .handover = daemon->handover,
 	    .context = daemon,
-	    .fitness = events_fitness,
+	    .fitness = conditions_raise,
 	};
 
 	(void)error;
@@ -418,7 +413,7 @@ static enum code open_self_check(struct daemon *daemon, struct error *error)
 	    .argv = daemon->settings->argv,
 	    .roles = daemon->roles,
 	    .context = daemon,
-	    .fitness = events_fitness,
+	    .fitness = conditions_raise,
 	};
 	const struct standby_settings standby = {.handover = daemon->handover,
 	                                         .config = &daemon->config,
@@ -429,7 +424,7 @@ static enum code open_self_check(struct daemon *daemon, struct error *error)
 	                                         .run_dir = daemon->run_dir,
 	                                         .loop = &daemon->loop,
 	                                         .context = daemon,
-	                                         .fitness = events_fitness};
+	                                         .fitness = conditions_raise};
 	const enum code code = self_check_open(&daemon->self_check, &check, error);
 
 	return code == CODE_OK ? standby_open(&daemon->standby, &standby, error) : code;
@@ -792,5 +787,6 @@ void wiring_close(struct daemon *daemon)
 		handover_clear(daemon->handover, HANDOVER_OBSERVATIONS);
 	handover_close(daemon->handover);
 	finish_closing(daemon);
+	bulletin_close(&daemon->bulletin);
 	(void)uv_loop_close(&daemon->loop);
 }

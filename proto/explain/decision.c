@@ -172,7 +172,7 @@ static void write_failed_here(const struct words *w, char *out, size_t size)
 static void write_unfit(const struct words *w, char *out, size_t size)
 {
 	snprintf(out, size, "%s: this node cannot own it: %s", w->role,
-	         unfit_word((enum unfit)w->decision->detail));
+	         condition_word((enum condition_code)w->decision->detail));
 }
 
 static void write_penalty(const struct words *w, char *out, size_t size)
@@ -218,7 +218,7 @@ static void write_restarting(const struct words *w, char *out, size_t size)
 static void write_unowned(const struct words *w, char *out, size_t size)
 {
 	bool is_unfit = w->decision->detail == OBSTACLE_UNFIT;
-	if (is_unfit && w->decision->count == UNFIT_STALE) {
+	if (is_unfit && w->decision->count == CONDITION_STALE) {
 		snprintf(
 		    out, size,
 		    "%s: no owner for %s; this node cannot acquire it: its data is not current",
@@ -229,7 +229,8 @@ static void write_unowned(const struct words *w, char *out, size_t size)
 	         w->span,
 	         w->constraint[0] != '\0' ? w->constraint
 	                                  : obstacle_text((enum obstacle)w->decision->detail),
-	         is_unfit ? ": " : "", is_unfit ? unfit_word((enum unfit)w->decision->count) : "",
+	         is_unfit ? ": " : "",
+	         is_unfit ? condition_word((enum condition_code)w->decision->count) : "",
 	         w->decision->total > 0 ? "; otherwise it would have failed over to this node"
 	                                : "");
 }

@@ -52,7 +52,7 @@ enum decision_kind {
 	DECISION_RELEASED,
 	/* `role` failed here at `epoch`; `count` is the number of failures, `span` the back-off. */
 	DECISION_FAILED_HERE,
-	DECISION_UNFIT, /* this node cannot own `role`; `detail` is an enum unfit */
+	DECISION_UNFIT, /* this node cannot own `role`; `detail` is an enum condition_code */
 	DECISION_FIT,   /* this node can own `role` */
 	/* An operator on `peer` started or stopped `role`; `detail` is an enum wanted. */
 	DECISION_WANTED,
@@ -210,7 +210,7 @@ enum obstacle {
 	OBSTACLE_NONE,
 	OBSTACLE_UNWANTED,   /* an operator has stopped the role */
 	OBSTACLE_DISARMED,   /* failover is suspended, and this node was not the last owner */
-	OBSTACLE_UNFIT,      /* this node is not fit for the role; enum unfit says why */
+	OBSTACLE_UNFIT,      /* this node is not fit for the role; a condition says why */
 	OBSTACLE_CONSTRAINT, /* another role does not allow the role on this node */
 	OBSTACLE_DISK,       /* the epoch, record or promise is not on this node's disk yet */
 	OBSTACLE_RELEASING,  /* the role's resources are not down on this node yet */

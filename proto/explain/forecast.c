@@ -108,7 +108,7 @@ static void find_lost_voter(const struct forecast *f, uint8_t r, uint16_t down,
 	const struct member *m = f->member;
 	const struct forecast_role *role = &f->roles[r];
 	const uint16_t ready = f->schedule.candidates[r].ready;
-	if (ready == 0 || readiness_to_keep(m, r, role->owner, down, f->now) == READY)
+	if (ready == 0 || readiness_to_keep(m, r, role->owner, down, f->now) == CONDITION_NONE)
 		return;
 	const uint8_t other = (uint8_t)__builtin_ctz(ready);
 	const unsigned lost = m->peers[other].votes & ~m->peers[role->owner].votes;
@@ -232,14 +232,14 @@ void forecast_assume_stop(struct forecast *f, uint8_t r)
 
 /* Assumes that `node` is no longer unfit for `reason`. A node reports only the first reason why it
  * is unfit, so any further reason is unknown here. */
-static void assume_mended(struct forecast *f, uint8_t r, uint8_t node, enum unfit reason)
+static void assume_mended(struct forecast *f, uint8_t r, uint8_t node, enum condition_effect reason)
 {
 	const struct setup_role *role = &f->schedule.setup->roles[r];
 	struct candidates *candidates = &f->schedule.candidates[r];
 	if (!set_has(listed_nodes(role), node))
 		return;
 	const struct standing standing = rank_standing(f->member, r, node, f->now);
-	if (!standing.reachable || standing.unfit != reason ||
+	if (!standing.reachable || standing.effect != reason ||
 	    (role->copies > 0 && !set_has(copy_set_members(f->member, r), node)) ||
 	    placement_forbids(f->member, r, node).kind == CONSTRAINT_REPLICA)
 		return;
@@ -252,7 +252,7 @@ void forecast_assume_resume(struct forecast *f, uint8_t node)
 {
 	f->schedule.paused &= (uint16_t)~member_bit(node);
 	for (uint8_t r = 0; r < f->schedule.setup->role_count; r++)
-		assume_mended(f, r, node, UNFIT_PAUSED);
+		assume_mended(f, r, node, BARS_PAUSED);
 }
 
 void forecast_assume_clear(struct forecast *f, uint8_t r, uint8_t node)
@@ -260,7 +260,7 @@ void forecast_assume_clear(struct forecast *f, uint8_t r, uint8_t node)
 	f->schedule.quarantined &= (uint16_t)~member_bit(node);
 	f->schedule.candidates[r].failed &= (uint16_t)~member_bit(node);
 	f->schedule.candidates[r].broken &= (uint16_t)~member_bit(node);
-	assume_mended(f, r, node, UNFIT_FAILED);
+	assume_mended(f, r, node, BARS_UNTIL_RETRY);
 }
 
 void forecast_assume_armed(struct forecast *f)
@@ -328,7 +328,7 @@ static uint16_t barred_by_copy(const struct forecast *f, uint8_t r, uint16_t nod
 	uint16_t barred = 0;
 	for (uint8_t p = 0; p < f->schedule.setup->member_count; p++) {
 		const struct standing standing = rank_standing(f->member, r, p, f->now);
-		if (standing.reachable && standing.unfit == UNFIT_CONSTRAINT &&
+		if (standing.reachable && standing.effect == BARS_BY_PLACEMENT &&
 		    placement_forbids(f->member, r, p).kind == CONSTRAINT_REPLICA)
 			barred |= member_bit(p);
 	}
@@ -376,12 +376,12 @@ static uint16_t electable(const struct forecast *f, uint8_t r, uint16_t nodes, u
 		const uint8_t node = role->nodes[i];
 		if (!set_has(nodes, node))
 			continue;
-		const enum readiness readiness =
+		const enum condition_code readiness =
 		    readiness_to_acquire(f->member, r, node, f->roles[r].owner, down, f->now);
-		if (readiness == READY)
+		if (readiness == CONDITION_NONE)
 			continue;
 		nodes &= (uint16_t)~member_bit(node);
-		why->readiness = readiness;
+		why->no_takeover = readiness;
 		why->unready = node;
 	}
 	return nodes;
@@ -465,21 +465,21 @@ void forecast_failure(struct forecast *f, uint16_t down)
 	f->is_disarmed = disarm_is_on(f->member, f->now);
 	for (uint8_t r = 0; r < s->setup->role_count; r++) {
 		const uint8_t owner = f->roles[r].owner;
-		const enum readiness keeps =
-		    owner == NO_MEMBER ? READY
+		const enum condition_code keeps =
+		    owner == NO_MEMBER ? CONDITION_NONE
 				       : readiness_to_keep(f->member, r, owner, down, f->now);
-		const uint16_t lost = down | (keeps == READY ? 0 : member_bit(owner));
+		const uint16_t lost = down | (keeps == CONDITION_NONE ? 0 : member_bit(owner));
 		uint16_t *ready = &s->candidates[r].ready;
 		reasons[r] = f->roles[r];
 		lose_primary(f, r, down);
 		*ready = f->is_disarmed && !set_has(f->exempt, r)
 		             ? 0
 		             : electable(f, r, *ready & (uint16_t)~lost, down, &reasons[r]);
-		if (keeps == READY)
+		if (keeps == CONDITION_NONE)
 			continue;
 		scheduler_evict(s, r);
 		if (!set_has(down, owner)) {
-			reasons[r].readiness = keeps;
+			reasons[r].no_takeover = keeps;
 			reasons[r].unready = owner;
 		}
 	}
@@ -501,7 +501,7 @@ static bool will_catch_up(const struct forecast *f, uint8_t r, uint8_t target)
 	(void)member_view_copies(f->member, r, f->now, &view);
 	const struct copy_view *copy = copies_find(&view, target);
 	return copy != NULL && copy->is_connected && copy->fault == FAULT_NONE &&
-	       rank_standing(f->member, r, target, f->now).unfit == UNFIT_STALE;
+	       rank_standing(f->member, r, target, f->now).effect == BARS_UNTIL_SYNC;
 }
 
 static bool move(struct forecast *f, uint8_t r, uint8_t target)
@@ -602,7 +602,7 @@ static bool awaits_other_system(const struct forecast *f, uint8_t r, uint16_t ot
 		if (!set_has(others, p))
 			continue;
 		const struct standing standing = rank_standing(f->member, r, p, f->now);
-		if (standing.reachable && standing.unfit == UNFIT_FOLLOW)
+		if (standing.reachable && standing.effect == BARS_AS_FOLLOWER)
 			return true;
 	}
 	return false;

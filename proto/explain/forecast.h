@@ -25,10 +25,10 @@ struct forecast_role {
 	bool is_uncertain;
 	uint8_t deaf, unheard;
 	struct span wait; /* how long the role waits on `next` for the role in `constraint` */
-	/* `constraint` and `readiness` say why the role has no node, or could not move. Either or
+	/* `constraint` and `no_takeover` say why the role has no node, or could not move. Either or
 	 * both may be empty. */
 	struct constraint constraint;
-	enum readiness readiness; /* why the node `unready` cannot take the role */
+	enum condition_code no_takeover; /* why the node `unready` cannot take the role */
 	uint8_t unready;
 };
 

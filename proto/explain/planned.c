@@ -24,7 +24,7 @@ struct said {
 	bool is_placed;
 	enum claim_state claim;
 	enum role_phase phase;
-	enum unfit unfit;
+	enum condition_effect effect;
 	uint8_t failures;
 	uint16_t penalty;
 	uint64_t epoch, successor;
@@ -41,8 +41,8 @@ static struct said said_here(const struct member *m, uint8_t r, struct instant n
 	                     .is_placed = claim->policy.placed,
 	                     .claim = claim->state,
 	                     .phase = role->phase,
-	                     .unfit =
-	                         claim->state == CLAIM_HOLDING ? UNFIT_NOT : fitness_of(m, r, now),
+	                     .effect =
+	                         claim->state == CLAIM_HOLDING ? ALLOWS : fitness_effect(m, r, now),
 	                     .failures = role->failures,
 	                     .penalty = role->penalty,
 	                     .epoch = claim->epoch,
@@ -62,7 +62,7 @@ static struct said said_by(const struct member *m, uint8_t r, uint8_t node, stru
 	                     .is_placed = report->placed,
 	                     .claim = report->claim,
 	                     .phase = report->phase,
-	                     .unfit = report->unfit,
+	                     .effect = report->effect,
 	                     .failures = report->failures,
 	                     .penalty = report->penalty,
 	                     .epoch = report->claim_epoch,
@@ -134,16 +134,16 @@ static bool is_moved(const struct planned *planned, const struct member *m, uint
 	    (!role->is_up && role->work == PLANNED_NONE))
 		return false;
 	/* A follower moves with its leader; see has_leader_failed. */
-	if (said->unfit == UNFIT_CONSTRAINT)
+	if (said->effect == BARS_BY_PLACEMENT)
 		return scheduler_leader(m->setup, r) != ROLES_MAX;
-	if (said->unfit == UNFIT_PAUSED)
+	if (said->effect == BARS_PAUSED)
 		return true;
-	/* UNFIT_STALE is normal here: a primary that is being demoted cannot be promoted. */
-	if (said->unfit != UNFIT_NOT && said->unfit != UNFIT_STALE)
+	/* BARS_UNTIL_SYNC is normal here: a primary that is being demoted cannot be promoted. */
+	if (said->effect != ALLOWS && said->effect != BARS_UNTIL_SYNC)
 		return false;
 	if (role->is_asked || said->is_placed)
 		return true;
-	return m->setup->roles[r].fails_back && said->unfit == UNFIT_NOT && !has_penalty(said) &&
+	return m->setup->roles[r].fails_back && said->effect == ALLOWS && !has_penalty(said) &&
 	       are_followers_well(planned, m, r);
 }
 

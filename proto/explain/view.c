@@ -143,7 +143,7 @@ void member_view_peer(const struct member *m, uint8_t member, struct instant now
 	 * reports too. */
 	for (uint8_t r = 0; r < m->role_count && view->heard; r++)
 		view->leaving |=
-		    peer->roles[r].known && peer->roles[r].report.unfit == UNFIT_LEAVING;
+		    peer->roles[r].known && peer->roles[r].report.effect == BARS_LEAVING;
 	view->stray = peer->stray;
 	view->disk_fails = view->heard && peer->readiness.disk_fails;
 	view->witness_refuses = view->heard && peer->readiness.witness_refuses;
@@ -268,7 +268,8 @@ static void view_candidate(const struct member *m, uint8_t r, uint8_t member, ui
 	bool self = member == m->setup->self;
 	struct instant failed_at = self ? role->failed_at : heard->failed_at;
 	const uint16_t down = member_bit(owner);
-	const bool backs_off = standing.unfit == UNFIT_FAILED && failed_at.ns != INSTANT_PAST.ns;
+	const bool backs_off =
+	    standing.condition == CONDITION_FAILED && failed_at.ns != INSTANT_PAST.ns;
 	struct instant retry_at =
 	    self ? role->retry_at
 	    : backs_off
@@ -278,19 +279,20 @@ static void view_candidate(const struct member *m, uint8_t r, uint8_t member, ui
 		retry_at = instant_later(retry_at, retry_left_until(m, r, member, failed_at, now));
 	struct constraint constraint = {CONSTRAINT_NONE, 0};
 	/* The node may not know yet that it has left the in-sync set. */
-	if (standing.unfit == UNFIT_NOT && m->setup->roles[r].copies > 0 &&
+	if (standing.effect == ALLOWS && m->setup->roles[r].copies > 0 &&
 	    !set_has(copy_set_members(m, r), member))
-		standing.unfit = UNFIT_STALE;
-	if (standing.unfit == UNFIT_CONSTRAINT)
+		standing.condition = CONDITION_STALE;
+	if (standing.effect == BARS_BY_PLACEMENT)
 		constraint = placement_forbids(m, r, member);
 	*view = (struct candidate_view){
 	    .member = member,
 	    .reachable = standing.reachable,
 	    .known = standing.known,
-	    .unfit = standing.unfit,
+	    .condition = standing.condition,
+	    .effect = condition_row(standing.condition)->effect,
 	    .constraint = constraint,
-	    .readiness =
-		member == owner ? READY : readiness_to_acquire(m, r, member, owner, down, now),
+	    .no_takeover = member == owner ? CONDITION_NONE
+	                                   : readiness_to_acquire(m, r, member, owner, down, now),
 	    .mismatch = standing.mismatch,
 	    .failures = standing.failures,
 	    .penalty = m->setup->roles[r].probes_nodes && !(standing.reachable && standing.known)
@@ -334,17 +336,17 @@ uint8_t member_role_count(const struct member *m)
 
 bool candidate_is_ready(const struct candidate_view *view)
 {
-	return view->reachable && view->known && view->unfit == UNFIT_NOT && !view->mismatch;
+	return view->reachable && view->known && view->effect == ALLOWS && !view->mismatch;
 }
 
 const char *candidate_word(const struct candidate_view *view)
 {
-	return view->may_run              ? "may-still-run"
-	       : !view->reachable         ? "unreachable"
-	       : !view->known             ? "not-heard-of"
-	       : view->unfit != UNFIT_NOT ? unfit_word(view->unfit)
-	       : view->mismatch           ? "config-mismatch"
-	                                  : "";
+	return view->may_run            ? "may-still-run"
+	       : !view->reachable       ? "unreachable"
+	       : !view->known           ? "not-heard-of"
+	       : view->effect != ALLOWS ? condition_word(view->condition)
+	       : view->mismatch         ? "config-mismatch"
+	                                : "";
 }
 
 void member_view_role(const struct member *m, uint8_t r, struct instant now, struct role_view *view)

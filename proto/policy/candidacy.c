@@ -127,7 +127,7 @@ static bool has_reason(const struct step *step, uint8_t r, bool *to_run)
 {
 	const struct member *m = step->m;
 	*to_run = m->roles[r].record.wanted == WANTED_STARTED &&
-	          fitness_of(m, r, step->now) == UNFIT_NOT && !disarm_holds_back(step, r);
+	          fitness_effect(m, r, step->now) == ALLOWS && !disarm_holds_back(step, r);
 	if (*to_run)
 		return true;
 	return !m->leaving && !m->setup->roles[r].retired &&
@@ -145,8 +145,8 @@ static enum obstacle why_not(const struct step *step, uint8_t r)
 		return OBSTACLE_DISARMED;
 	if (instant_before(step->now, role->fence_retry_at))
 		return OBSTACLE_FENCE_FAILED;
-	return fitness_of(m, r, step->now) == UNFIT_CONSTRAINT ? OBSTACLE_CONSTRAINT
-	                                                       : OBSTACLE_UNFIT;
+	return fitness_effect(m, r, step->now) == BARS_BY_PLACEMENT ? OBSTACLE_CONSTRAINT
+	                                                            : OBSTACLE_UNFIT;
 }
 
 /* Returns true if this node would acquire the role in order to run it. Only that justifies fencing
@@ -155,7 +155,7 @@ static bool runs_it_if_it_can(const struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
 	return request_seeds_here(m, r, step->now) ||
-	       (fitness_of(m, r, step->now) == UNFIT_NOT &&
+	       (fitness_effect(m, r, step->now) == ALLOWS &&
 	        (m->roles[r].record.wanted == WANTED_STARTED ||
 	         request_is_pending(m, r, REQUEST_START, step->now)));
 }
@@ -373,7 +373,7 @@ static bool would_take_over(struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
 	return m->roles[r].obstacle == OBSTACLE_DISARMED && m->quorum_seen &&
-	       fitness_of(m, r, step->now) == UNFIT_NOT && rank_own(step, r) == 0;
+	       fitness_effect(m, r, step->now) == ALLOWS && rank_own(step, r) == 0;
 }
 
 /* Logs why a role that should run has no owner: once for each reason, and at a limited rate,

@@ -139,21 +139,21 @@ static enum verdict judge_target(const struct step *step, uint8_t r, uint8_t tar
 	struct standing standing = rank_standing(m, r, target, step->now);
 	if (!standing.reachable)
 		return VERDICT_UNREACHABLE;
-	if (standing.known && standing.unfit == UNFIT_PAUSED)
+	if (standing.known && standing.effect == BARS_PAUSED)
 		return VERDICT_PAUSED;
-	*detail = (uint8_t)standing.unfit;
+	*detail = (uint8_t)condition_general(standing.condition);
 	if (!rank_is_ready(standing))
 		return VERDICT_UNFIT;
 	if (standing.mismatch)
 		return VERDICT_MISMATCH;
 	if (m->peers[target].readiness.disk_fails) {
-		*detail = UNFIT_DISK;
+		*detail = CONDITION_DISK;
 		return VERDICT_UNFIT;
 	}
 	struct constraint constraint;
 	if (rank_move(m, r, member_bit(target), step->now, &constraint) == target)
 		return VERDICT_ACCEPTED;
-	*detail = UNFIT_CONSTRAINT;
+	*detail = CONDITION_CONSTRAINT;
 	return VERDICT_UNFIT;
 }
 
@@ -186,7 +186,8 @@ static void move(struct step *step, uint8_t r, const struct asked *asked)
 	else if ((target = best_target(step, r)) == NO_MEMBER && !vacates)
 		verdict = VERDICT_NO_TARGET;
 	if (target != NO_MEMBER &&
-	    (verdict == VERDICT_ACCEPTED || (verdict == VERDICT_UNFIT && detail == UNFIT_STALE))) {
+	    (verdict == VERDICT_ACCEPTED ||
+	     (verdict == VERDICT_UNFIT && condition_row(detail)->effect == BARS_UNTIL_SYNC))) {
 		const enum move_wait wait =
 		    in_sync_prepare_move(step, r, target, asked->requester, request->id);
 		if (wait == MOVE_WAIT)
@@ -458,7 +459,7 @@ static void set_paused(struct step *step, const struct asked *asked)
 		return;
 	}
 	if (m->paused != paused && m->disk_fails) {
-		give_verdict(step, asked, VERDICT_UNFIT, UNFIT_DISK, 0);
+		give_verdict(step, asked, VERDICT_UNFIT, CONDITION_DISK, 0);
 		return;
 	}
 	m->pausing = operation_of(asked, m->paused == paused);
@@ -521,7 +522,7 @@ static void finish_pausing(struct step *step)
 	};
 	if (!is_stored) {
 		answer.verdict = VERDICT_UNFIT;
-		answer.detail = UNFIT_DISK;
+		answer.detail = CONDITION_DISK;
 		if (!m->pausing.already)
 			toggle_paused(step, m->self_id);
 	}

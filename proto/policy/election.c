@@ -36,7 +36,7 @@
 static bool sharing_has_successor(const struct member *m, uint8_t r, struct instant now)
 {
 	for (uint8_t o = 0; o < m->setup->role_count; o++)
-		if (o != r && fitness_of(m, o, now) == UNFIT_NOT &&
+		if (o != r && fitness_effect(m, o, now) == ALLOWS &&
 		    m->roles[o].claim.state == CLAIM_NONE &&
 		    identities_meet(&m->setup->roles[o].identities, &m->roles[r].claim.covers))
 			return true;
@@ -314,7 +314,7 @@ static void release_to_best(struct step *step, uint8_t r, enum release_reason re
  * role. */
 static void holding_down(struct step *step, uint8_t r)
 {
-	enum unfit unfit;
+	enum condition_effect effect;
 	struct member *m = step->m;
 	struct role *role = &m->roles[r];
 	if (in_sync_cannot_commit(m, r)) {
@@ -327,9 +327,9 @@ static void holding_down(struct step *step, uint8_t r)
 		 * the next step, which the write of the confirmed record triggers. */
 	} else if (role->record.wanted == WANTED_STOPPED) {
 		election_release(step, r, RELEASE_STOP, 0);
-	} else if ((unfit = fitness_of(m, r, step->now)) != UNFIT_NOT) {
+	} else if ((effect = fitness_effect(m, r, step->now)) != ALLOWS) {
 		release_to_best(step, r,
-		                unfit == UNFIT_CONSTRAINT ? RELEASE_CONSTRAINT : RELEASE_UNFIT);
+		                effect == BARS_BY_PLACEMENT ? RELEASE_CONSTRAINT : RELEASE_UNFIT);
 	} else if (member_may_act(m, r, step->now) && in_sync_allows_start(m, r, step->now) &&
 	           placement_waits_for(step, r).kind == CONSTRAINT_NONE) {
 		claim_start(step, r);
@@ -367,7 +367,8 @@ static void holding_update(struct step *step, uint8_t r)
 	uint8_t better, follower = 0;
 	struct member *m = step->m;
 	struct role *role = &m->roles[r];
-	const enum release_reason lack = role->resources_fit ? RELEASE_NETWORK : RELEASE_UNFIT;
+	const enum release_reason lack =
+	    role->host_effect == ALLOWS ? RELEASE_NETWORK : RELEASE_UNFIT;
 	if (m->leaving)
 		release_to_best(step, r, RELEASE_LEAVE);
 	else if (m->setup->roles[r].retired || role->claim.crowded)
@@ -379,7 +380,7 @@ static void holding_update(struct step *step, uint8_t r)
 	/* A reload has added replicated data to the role. */
 	else if (copy_is_unfit(m, r, step->now))
 		release_to_best(step, r, RELEASE_UNFIT);
-	else if ((!role->resources_fit || client_path_is_cut_off(m, r, step->now)) &&
+	else if ((role->host_effect != ALLOWS || client_path_is_cut_off(m, r, step->now)) &&
 	         !disarm_is_on(m, step->now) && !maintenance_defers(step, r, lack))
 		release_to_best(step, r, lack);
 	else if (is_displaced(m, r, step->now) && retire_may_begin(step, r) &&

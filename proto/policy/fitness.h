@@ -7,8 +7,10 @@
 #include "proto/state/step.h"
 /* Returns true if the previous owner has just named this member as its successor. */
 bool fitness_is_successor(const struct step *step, uint8_t role);
-/* Returns why this member cannot run the role now, or UNFIT_NOT if it can. */
-enum unfit fitness_of(const struct member *m, uint8_t role, struct instant now);
+/* Returns the first condition that keeps this member from the role now, or CONDITION_NONE. The
+ * code is for display; decisions read its effect. */
+enum condition_code fitness_of(const struct member *m, uint8_t role, struct instant now);
+enum condition_effect fitness_effect(const struct member *m, uint8_t role, struct instant now);
 /* Returns true if this member owns a role, or is fit for one. */
 bool fitness_has_use(const struct member *m, struct instant now);
 

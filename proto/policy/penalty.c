@@ -220,11 +220,11 @@ static bool may_be_outranked(const struct member *m, uint8_t r, struct instant n
 		const struct standing standing = rank_standing(m, r, node, now);
 		const uint16_t penalty = penalty_of(m, r, node);
 		if (!standing.reachable ||
-		    (standing.unfit != UNFIT_NOT && !unfit_is_transient(standing.unfit)))
+		    (standing.effect != ALLOWS && standing.effect != BARS_BRIEFLY))
 			continue;
 		if (penalty == PENALTY_UNKNOWN
 		        ? own > 0 || rank_is_listed_before(m, r, node, m->setup->self)
-		        : penalty < own && unfit_is_transient(standing.unfit))
+		        : penalty < own && standing.effect == BARS_BRIEFLY)
 			return true;
 	}
 	return own == PENALTY_UNKNOWN;

@@ -176,7 +176,7 @@ struct constraint placement_forbids(const struct member *m, uint8_t r, uint8_t m
 		return conflict;
 	const bool is_barred = member == m->setup->self
 	                           ? read_only_is_barred(m, r)
-	                           : m->peers[member].roles[r].report.unfit == UNFIT_CONSTRAINT;
+	                           : m->peers[member].roles[r].report.effect == BARS_BY_PLACEMENT;
 	return is_barred ? (struct constraint){CONSTRAINT_REPLICA, read_only_source(m->setup, r)}
 	                 : conflict;
 }

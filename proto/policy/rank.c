@@ -44,28 +44,35 @@ bool rank_is_listed_before(const struct member *m, uint8_t r, uint8_t a, uint8_t
 	return place_of(role, a) < place_of(role, b);
 }
 
+static struct standing with_condition(struct standing standing, enum condition_code code)
+{
+	standing.condition = code;
+	standing.effect = condition_row(code)->effect;
+	return standing;
+}
+
 static struct standing reported_standing(const struct member *m, uint8_t r, uint8_t member,
                                          struct instant now)
 {
 	if (member == m->setup->self)
-		return (struct standing){.reachable = true,
-		                         .known = true,
-		                         .unfit = fitness_of(m, r, now),
-		                         .failures = m->roles[r].failures,
-		                         .penalty = m->roles[r].penalty};
+		return with_condition((struct standing){.reachable = true,
+		                                        .known = true,
+		                                        .failures = m->roles[r].failures,
+		                                        .penalty = m->roles[r].penalty},
+		                      fitness_of(m, r, now));
 	const struct peer_role_report *heard = &m->peers[member].roles[r];
 	struct standing standing = {.reachable = peer_is_fresh(m, member, now),
-	                            .known = heard->known && heard->report.is_candidate,
-	                            .unfit = UNFIT_UNLISTED};
+	                            .known = heard->known && heard->report.is_candidate};
 	if (!standing.known)
-		return standing;
+		return with_condition(standing, CONDITION_UNLISTED);
 	const struct setup_role *role = setup_role_at(m, r);
 	/* A node needs its own vote to own a role, so a role handed to a node that may not vote
 	 * would stay down. */
 	const struct peer *peer = &m->peers[member];
 	bool is_mute = peer->abstaining || heard->report.abstains || peer->relearning;
-	standing.unfit =
-	    heard->report.unfit == UNFIT_NOT && is_mute ? UNFIT_MUTE : heard->report.unfit;
+	standing = with_condition(standing, heard->report.effect == ALLOWS && is_mute
+	                                        ? CONDITION_MUTE
+	                                        : condition_of_effect(heard->report.effect));
 	/* A node that counts with other voters gets no vote from this member's voters: a role
 	 * handed to that node would stay down, and come back. */
 	standing.has_other_voters = !peer_same_voters(m, member);
@@ -79,18 +86,16 @@ static struct standing reported_standing(const struct member *m, uint8_t r, uint
 struct standing rank_standing(const struct member *m, uint8_t r, uint8_t member, struct instant now)
 {
 	struct standing standing = reported_standing(m, r, member, now);
-	if (standing.unfit != UNFIT_NOT && standing.unfit != UNFIT_CONSTRAINT &&
-	    standing.unfit != UNFIT_YIELDS)
+	if (standing.effect != ALLOWS && standing.effect != BARS_BY_PLACEMENT &&
+	    standing.effect != YIELDS)
 		return standing;
-	const enum unfit unfit = readiness_unfit(m, r, member);
-	if (unfit != UNFIT_NOT)
-		standing.unfit = unfit;
-	return standing;
+	const enum condition_code bar = readiness_bar(m, r, member);
+	return bar != CONDITION_NONE ? with_condition(standing, bar) : standing;
 }
 
 bool rank_is_ready(struct standing standing)
 {
-	return standing.reachable && standing.known && standing.unfit == UNFIT_NOT;
+	return standing.reachable && standing.known && standing.effect == ALLOWS;
 }
 
 bool rank_can_take_over(struct standing standing)
@@ -163,25 +168,11 @@ static uint8_t lost_owner(const struct member *m, uint8_t r, struct instant now)
 	           : NO_MEMBER;
 }
 
-/* Returns true if `node` could get the votes now that the owner `lost` is gone. All nodes count the
- * same takeovers, so once failover_limit no longer holds this member back, a peer's report of that
- * limit is out of date. */
-static bool is_electable(const struct member *m, uint8_t r, uint8_t node, uint8_t lost,
-                         struct instant now)
-{
-	if (lost == NO_MEMBER) /* there is also no lost owner once it has been fenced */
-		return !readiness_lacks_stored_votes(m, r, node);
-	const enum readiness readiness =
-	    readiness_to_acquire(m, r, node, lost, member_bit(lost), now);
-	return readiness == READY ||
-	       (readiness == READINESS_LIMIT && flapping_wait(m, r, now).ns == 0);
-}
-
 /* Whether nothing but a wait keeps the node from the role. */
 static bool is_retrying(struct standing standing)
 {
-	return standing.unfit == UNFIT_NOT || standing.unfit == UNFIT_FAILED ||
-	       standing.unfit == UNFIT_LEASE || unfit_is_transient(standing.unfit);
+	return standing.effect == ALLOWS || standing.effect == BARS_UNTIL_RETRY ||
+	       standing.effect == BARS_BRIEFLY;
 }
 
 /* Collects what the nodes report about the role. A node that reports a constraint is left to the
@@ -197,12 +188,12 @@ static struct candidates candidates_of(const struct member *m, uint8_t r, uint16
 		const uint8_t node = role->nodes[i];
 		const uint16_t bit = member_bit(node);
 		struct standing standing = rank_standing(m, r, node, now);
-		if (standing.unfit == UNFIT_CONSTRAINT && role->with_replica == 0 &&
+		if (standing.effect == BARS_BY_PLACEMENT && role->with_replica == 0 &&
 		    (role->with != 0 || (opaque & bit) == 0))
-			standing.unfit = UNFIT_NOT;
+			standing.effect = ALLOWS;
 		if (rank_can_take_over(standing) && !rejoin_is_deferred(m, r, node, now))
 			candidates.fit |= bit;
-		if ((candidates.fit & bit) != 0 && is_electable(m, r, node, lost, now))
+		if ((candidates.fit & bit) != 0 && readiness_is_electable(m, r, node, lost, now))
 			candidates.ready |= bit;
 		if ((candidates.ready & bit) == 0 && is_retrying(standing))
 			candidates.retrying |= bit;
@@ -269,7 +260,7 @@ static struct span patience_with(const struct member *m, uint8_t r, uint8_t node
 	const struct span abstention = span_times(timing_promise(m->timing), 2);
 	if (!standing.reachable || !standing.known)
 		return m->setup->boot_wait; /* the node may still be booting */
-	if (standing.failures > 0 || !unfit_is_transient(standing.unfit))
+	if (standing.failures > 0 || standing.effect != BARS_BRIEFLY)
 		return (struct span){0};
 	return abstention.ns > m->setup->boot_wait.ns ? abstention : m->setup->boot_wait;
 }
@@ -369,7 +360,7 @@ static bool must_wait(const struct member *m, const struct schedule *s, uint8_t 
 	if (node == self || m->setup->roles[r].with != 0)
 		return false;
 	return (cost_of(m, s, r, self) & (COST_NOT_READY | COST_EXCLUDED)) == COST_EXCLUDED ||
-	       (node != NO_MEMBER && m->peers[node].roles[r].report.unfit == UNFIT_CONSTRAINT);
+	       (node != NO_MEMBER && m->peers[node].roles[r].report.effect == BARS_BY_PLACEMENT);
 }
 
 /* Runs the scheduler as if the nodes that are still starting had come. Returns the roles that have
@@ -461,7 +452,7 @@ bool rank_is_home(const struct member *m, uint8_t r, struct instant now)
 {
 	const struct setup_role *role = &m->setup->roles[r];
 	const uint8_t self = m->setup->self;
-	if (role->nodes[0] != self || fitness_of(m, r, now) != UNFIT_NOT ||
+	if (role->nodes[0] != self || fitness_effect(m, r, now) != ALLOWS ||
 	    m->roles[r].failures > 0)
 		return false;
 	for (uint8_t o = 0; role->avoid != 0 && o < m->setup->role_count; o++)

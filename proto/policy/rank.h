@@ -12,7 +12,8 @@
 struct standing {
 	bool reachable;
 	bool known;
-	enum unfit unfit;
+	enum condition_code condition; /* for display only */
+	enum condition_effect effect;
 	bool mismatch;
 	bool has_other_voters; /* the node counts with other voters; this also sets `mismatch` */
 	uint8_t failures;

@@ -111,21 +111,21 @@ bool readiness_cannot_fence(const struct member *m, uint8_t target)
 	       (peer->status.failures > 0 && !peer->status.has_fallback);
 }
 
-enum readiness readiness_of_role(const struct member *m, uint8_t r, struct instant now)
+enum condition_code readiness_of_role(const struct member *m, uint8_t r, struct instant now)
 {
 	const struct role *role = &m->roles[r];
 	if (role->claim.state != CLAIM_NONE)
-		return READY;
+		return CONDITION_NONE;
 	if (m->disk_fails && !claim_is_stored(m, r))
-		return READINESS_DISK;
+		return CONDITION_DISK;
 	if (role->last_owner == 0 || role->last_owner == m->self_id)
-		return READY;
+		return CONDITION_NONE;
 	if (m->setup->roles[r].fences || m->setup->is_pair) {
 		const uint8_t owner = member_index(m, role->last_owner);
 		if (owner != NO_MEMBER && readiness_cannot_fence(m, owner))
-			return READINESS_FENCE;
+			return CONDITION_FENCE;
 	}
-	return flapping_wait(m, r, now).ns > 0 ? READINESS_LIMIT : READY;
+	return flapping_wait(m, r, now).ns > 0 ? CONDITION_LIMIT : CONDITION_NONE;
 }
 
 /* --- the reports of all */
@@ -143,11 +143,11 @@ void readiness_hear(struct step *step, uint8_t sender, const struct heartbeat *p
 	}
 }
 
-static enum readiness reported_readiness(const struct member *m, uint8_t r, uint8_t node,
-                                         struct instant now)
+static enum condition_code reported_readiness(const struct member *m, uint8_t r, uint8_t node,
+                                              struct instant now)
 {
 	return node == m->setup->self ? readiness_of_role(m, r, now)
-	                              : m->peers[node].roles[r].report.readiness;
+	                              : m->peers[node].roles[r].report.no_takeover;
 }
 
 uint8_t readiness_votes(const struct member *m, uint8_t node, uint16_t down)
@@ -155,16 +155,16 @@ uint8_t readiness_votes(const struct member *m, uint8_t node, uint16_t down)
 	return peer_same_voters(m, node) ? size_of(m->peers[node].votes & (uint16_t)~down) : 0;
 }
 
-static enum readiness judge_votes(const struct member *m, uint8_t node, unsigned votes,
-                                  uint16_t down)
+static enum condition_code judge_votes(const struct member *m, uint8_t node, unsigned votes,
+                                       uint16_t down)
 {
 	const uint8_t needed = quorum_of(m->voters.count);
 	if (votes >= needed)
-		return READY;
+		return CONDITION_NONE;
 	return m->peers[node].readiness.witness_refuses && votes + 1 == needed &&
 	               !set_has(down, setup_passive(m->setup))
-	           ? READINESS_WITNESS
-	           : READINESS_QUORUM;
+	           ? CONDITION_WITNESS
+	           : CONDITION_QUORUM;
 }
 
 static bool is_unheard(const struct member *m, uint8_t node, uint16_t down, struct instant now)
@@ -185,21 +185,24 @@ static uint16_t failing_disks(const struct member *m)
 /* Judges whether `node` could win the election, given the voters' disks. The other voters store
  * their vote for a fenced role (record.c). A copy is promoted only when a majority has stored an
  * in-sync set of the new epoch (in_sync.c). */
-static enum readiness judge_election(const struct member *m, uint8_t r, uint8_t node, uint16_t down)
+static enum condition_code judge_election(const struct member *m, uint8_t r, uint8_t node,
+                                          uint16_t down)
 {
 	const struct setup_role *role = &m->setup->roles[r];
 	const uint16_t failing = failing_disks(m) & (uint16_t)~member_bit(node);
-	const enum readiness votes = judge_votes(m, node, readiness_votes(m, node, down), down);
-	if (votes != READY || (!role->fences && role->copies == 0))
+	const enum condition_code votes =
+	    judge_votes(m, node, readiness_votes(m, node, down), down);
+	if (votes != CONDITION_NONE || (!role->fences && role->copies == 0))
 		return votes;
 	return readiness_votes(m, node, down | failing) >= quorum_of(m->voters.count)
-	           ? READY
-	           : READINESS_VOTER_DISK;
+	           ? CONDITION_NONE
+	           : CONDITION_VOTER_DISK;
 }
 
-bool readiness_lacks_stored_votes(const struct member *m, uint8_t r, uint8_t node)
+/* Returns whether a fenced role cannot go to `node` because another voter cannot store its vote. */
+static bool lacks_stored_votes(const struct member *m, uint8_t r, uint8_t node)
 {
-	return m->setup->roles[r].fences && judge_election(m, r, node, 0) == READINESS_VOTER_DISK;
+	return m->setup->roles[r].fences && judge_election(m, r, node, 0) == CONDITION_VOTER_DISK;
 }
 
 uint16_t readiness_blocking_disks(const struct member *m, uint8_t owner, uint16_t down)
@@ -211,26 +214,28 @@ uint16_t readiness_blocking_disks(const struct member *m, uint8_t owner, uint16_
 	                                                                               : failing;
 }
 
-enum readiness readiness_to_acquire(const struct member *m, uint8_t r, uint8_t node, uint8_t owner,
-                                    uint16_t down, struct instant now)
+enum condition_code readiness_to_acquire(const struct member *m, uint8_t r, uint8_t node,
+                                         uint8_t owner, uint16_t down, struct instant now)
 {
 	const struct peer *peer = &m->peers[node];
 	if (is_unheard(m, node, down, now))
-		return READINESS_UNHEARD;
+		return CONDITION_UNHEARD;
 	if (node == m->setup->self
 	        ? m->abstaining || m->relearning || long_promise_is_forgotten(m, r)
 	        : peer->abstaining || peer->relearning || peer->roles[r].report.abstains)
-		return READINESS_MUTE;
-	const enum readiness said = reported_readiness(m, r, node, now);
-	const enum readiness votes = judge_election(m, r, node, down);
-	const bool goes_alone = votes != READY && down != 0 && peer->readiness.may_go_alone;
+		return CONDITION_MUTE;
+	const enum condition_code said = reported_readiness(m, r, node, now);
+	const enum condition_code votes = judge_election(m, r, node, down);
+	const bool goes_alone =
+	    votes != CONDITION_NONE && down != 0 && peer->readiness.may_go_alone;
 	const bool is_move = down == 0 && owner != NO_MEMBER && owner != node;
 	const bool must_write = is_move || goes_alone || m->setup->roles[r].copies > 0;
-	if (said == READINESS_DISK || (peer->readiness.disk_fails && must_write))
-		return READINESS_DISK;
-	if (votes != READY && !goes_alone)
+	if (said == CONDITION_DISK || (peer->readiness.disk_fails && must_write))
+		return CONDITION_DISK;
+	if (votes != CONDITION_NONE && !goes_alone)
 		return votes;
-	return set_has(down, owner) || (goes_alone && said == READINESS_FENCE) ? said : READY;
+	return set_has(down, owner) || (goes_alone && said == CONDITION_FENCE) ? said
+	                                                                       : CONDITION_NONE;
 }
 
 /* Counts the voters that would elect no new owner, but still renew the vote that they have given to
@@ -265,16 +270,16 @@ static uint16_t unstored_voters(const struct member *m, uint8_t r, uint8_t owner
 	return voters;
 }
 
-enum readiness readiness_to_keep(const struct member *m, uint8_t r, uint8_t owner, uint16_t down,
-                                 struct instant now)
+enum condition_code readiness_to_keep(const struct member *m, uint8_t r, uint8_t owner,
+                                      uint16_t down, struct instant now)
 {
 	if (is_unheard(m, owner, down, now))
-		return READINESS_UNHEARD;
+		return CONDITION_UNHEARD;
 	down |= unstored_voters(m, r, owner);
 	const uint8_t votes = readiness_votes(m, owner, down);
 	if (votes >= quorum_of(m->voters.count) || m->peers[owner].readiness.may_go_alone ||
 	    m->setup->roles[r].holds)
-		return READY;
+		return CONDITION_NONE;
 	return judge_votes(m, owner, (unsigned)votes + count_renewers(m, r, owner, down, now),
 	                   down);
 }
@@ -292,45 +297,34 @@ static bool lacks_quorum(const struct member *m, uint8_t node)
 	return instant_reached(peer->heard_at, instant_plus(since, peer->timing.lease));
 }
 
-enum unfit readiness_unfit(const struct member *m, uint8_t r, uint8_t node)
+enum condition_code readiness_bar(const struct member *m, uint8_t r, uint8_t node)
 {
 	if (m->peers[node].readiness.disk_fails &&
-	    reported_readiness(m, r, node, m->now) == READINESS_DISK)
-		return UNFIT_DISK;
-	return lacks_quorum(m, node) ? UNFIT_QUORUM : UNFIT_NOT;
+	    reported_readiness(m, r, node, m->now) == CONDITION_DISK)
+		return CONDITION_DISK;
+	return lacks_quorum(m, node) ? CONDITION_QUORUM : CONDITION_NONE;
+}
+
+/* All nodes count the same takeovers, so once failover_limit no longer holds this member back, a
+ * peer's report of that limit is out of date. */
+bool readiness_is_electable(const struct member *m, uint8_t r, uint8_t node, uint8_t lost,
+                            struct instant now)
+{
+	if (lost == NO_MEMBER) /* there is also no lost owner once it has been fenced */
+		return !lacks_stored_votes(m, r, node);
+	const enum condition_code found =
+	    readiness_to_acquire(m, r, node, lost, member_bit(lost), now);
+	return found == CONDITION_NONE ||
+	       (found == CONDITION_LIMIT && flapping_wait(m, r, now).ns == 0);
+}
+
+bool readiness_peer_cannot_fence(const struct member *m, uint8_t r, uint8_t peer)
+{
+	return m->peers[peer].roles[r].report.no_takeover == CONDITION_FENCE;
 }
 
 bool readiness_yields(const struct member *m, uint8_t r, uint8_t node, struct instant now)
 {
 	const struct standing standing = rank_standing(m, r, node, now);
-	return standing.reachable && standing.unfit == UNFIT_YIELDS && !standing.has_other_voters;
-}
-
-/* --- for display */
-
-static const struct {
-	const char *word, *text;
-} reasons[READINESS_REASONS] = {
-    [READY] = {"", ""},
-    [READINESS_DISK] = {"disk-not-writable", "the node cannot write its state to disk"},
-    [READINESS_FENCE] = {"cannot-fence",
-                         "the node has no working fence agent for the role's owner"},
-    [READINESS_LIMIT] = {"failover-limit", "failover_limit is reached"},
-    [READINESS_QUORUM] = {"no-quorum", "the node cannot get a majority of the remaining voters"},
-    [READINESS_WITNESS] = {"witness-not-writable", "the node cannot write to the witness"},
-    [READINESS_VOTER_DISK] =
-	{"voter-disk-not-writable",
-         "the node needs the vote of a member that cannot write its state to disk"},
-    [READINESS_MUTE] = {"may-not-vote-yet", "the node has just started and may not vote yet"},
-    [READINESS_UNHEARD] = {"unreachable", "the node is unreachable"},
-};
-
-const char *readiness_word(enum readiness readiness)
-{
-	return reasons[readiness].word;
-}
-
-const char *readiness_text(enum readiness readiness)
-{
-	return reasons[readiness].text;
+	return standing.reachable && standing.effect == YIELDS && !standing.has_other_voters;
 }

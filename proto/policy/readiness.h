@@ -16,21 +16,24 @@
  * planned move: that owner votes and is not fenced, and a node whose disk fails is refused although
  * it might succeed.
  */
-enum readiness readiness_to_acquire(const struct member *m, uint8_t role, uint8_t node,
-                                    uint8_t owner, uint16_t down, struct instant now);
+enum condition_code readiness_to_acquire(const struct member *m, uint8_t role, uint8_t node,
+                                         uint8_t owner, uint16_t down, struct instant now);
 /* Returns whether `owner` would keep its lease if the members in `down` failed now. */
-enum readiness readiness_to_keep(const struct member *m, uint8_t role, uint8_t owner, uint16_t down,
-                                 struct instant now);
-/* Whether a fenced role cannot go to `node` because another voter cannot store its vote. */
-bool readiness_lacks_stored_votes(const struct member *m, uint8_t role, uint8_t node);
+enum condition_code readiness_to_keep(const struct member *m, uint8_t role, uint8_t owner,
+                                      uint16_t down, struct instant now);
+/* Returns whether `node` could get the votes now that the owner `lost`, if any, is gone. */
+bool readiness_is_electable(const struct member *m, uint8_t role, uint8_t node, uint8_t lost,
+                            struct instant now);
+/* Returns whether the peer reports that it could not fence the role's owner. */
+bool readiness_peer_cannot_fence(const struct member *m, uint8_t role, uint8_t peer);
 /* Returns the members whose failing disks would keep `owner` from committing a new in-sync set if
  * the members in `down` failed. */
 uint16_t readiness_blocking_disks(const struct member *m, uint8_t owner, uint16_t down);
 /* Returns how many votes `node` could get, including its own, if the members in `down` failed. */
 uint8_t readiness_votes(const struct member *m, uint8_t node, uint16_t down);
-/* UNFIT_DISK or UNFIT_QUORUM if `node` cannot acquire the role whatever the others do; otherwise
- * UNFIT_NOT. Never UNFIT_QUORUM for this member, whose candidacy counts the votes itself. */
-enum unfit readiness_unfit(const struct member *m, uint8_t role, uint8_t node);
+/* Returns why `node` cannot acquire the role whatever the others do, or CONDITION_NONE. This member
+ * never lacks a quorum here, because its candidacy counts the votes itself. */
+enum condition_code readiness_bar(const struct member *m, uint8_t role, uint8_t node);
 /* Returns true if `node` is unfit only because of a [match], its clock or its version. Such a node
  * acquires the role when no other node can, but accepts no planned move. */
 bool readiness_yields(const struct member *m, uint8_t role, uint8_t node, struct instant now);
@@ -45,5 +48,5 @@ void readiness_hear_writes(struct step *step, const struct event *event);
 void readiness_hear(struct step *step, uint8_t sender, const struct heartbeat *page);
 /* Renews this member's own report, which the next heartbeat carries. */
 void readiness_update(struct step *step);
-/* Returns this member's readiness for the role, for role_report.readiness. */
-enum readiness readiness_of_role(const struct member *m, uint8_t role, struct instant now);
+/* Returns this member's readiness for the role, for role_report.no_takeover. */
+enum condition_code readiness_of_role(const struct member *m, uint8_t role, struct instant now);

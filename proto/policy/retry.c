@@ -58,7 +58,7 @@ bool retry_holds_back(struct step *step, uint8_t r)
 	const struct standing standing = rank_standing(m, r, owner, step->now);
 	const struct peer_role_report *heard = &m->peers[owner].roles[r];
 	const bool will_retry = standing.reachable && !heard->report.may_run &&
-	                        (standing.unfit == UNFIT_FAILED || standing.unfit == UNFIT_NOT);
+	                        (standing.effect == BARS_UNTIL_RETRY || standing.effect == ALLOWS);
 	/* The last owner loses its turn to retry if it is more than a lease late. */
 	const struct span turn =
 	    span_plus(retry_after(&m->setup->roles[r], standing.failures), m->timing.lease);
@@ -74,7 +74,7 @@ struct instant retry_left_until(const struct member *m, uint8_t r, uint8_t node,
 	    failed_at.ns == INSTANT_PAST.ns || scheduler_leader(m->setup, r) != ROLES_MAX)
 		return INSTANT_PAST;
 	const struct standing last = rank_standing(m, r, owner, now);
-	if (!last.reachable || (last.unfit != UNFIT_FAILED && last.unfit != UNFIT_NOT) ||
+	if (!last.reachable || (last.effect != BARS_UNTIL_RETRY && last.effect != ALLOWS) ||
 	    last.failures < RETRY_SHARED_FAILURES ||
 	    rank_standing(m, r, node, now).failures < RETRY_SHARED_FAILURES)
 		return INSTANT_PAST;

@@ -91,7 +91,7 @@ static struct goal_progress explain_no_owner(const struct judge *judge)
 		const bool is_new = instant_reached(
 		    judge_node(judge, judge->role, node->member).failed_at, judge->goal->since);
 
-		if (node->reachable && node->unfit == UNFIT_FAILED)
+		if (node->reachable && node->effect == BARS_UNTIL_RETRY)
 			return judge_quote(judge, PROGRESS_PENDING,
 			                   is_new ? REASON_FAILED : REASON_BACK_OFF, node->member);
 	}

@@ -229,11 +229,11 @@ static bool another_may_write(const struct member *m, uint8_t r, struct instant 
 static bool may_take_over(const struct member *m, uint8_t r, uint8_t p)
 {
 	const struct role_report *report = &m->peers[p].roles[r].report;
-	if (report->unfit == UNFIT_PAUSED)
+	if (report->effect == BARS_PAUSED)
 		return report->successor != 0;
 	return !m->peers[p].readiness.disk_fails &&
-	       (report->unfit == UNFIT_NOT || report->unfit == UNFIT_STALE ||
-	        report->unfit == UNFIT_YIELDS || report->unfit == UNFIT_CHECKING);
+	       (report->effect == ALLOWS || report->effect == BARS_UNTIL_SYNC ||
+	        report->effect == YIELDS || report->effect == BARS_BRIEFLY);
 }
 
 static bool another_is_ahead(const struct member *m, uint8_t r, struct instant now)

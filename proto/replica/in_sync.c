@@ -213,7 +213,7 @@ static bool is_sound(const struct member *m, uint8_t r, uint8_t p, struct instan
 	const struct role *role = &m->roles[r];
 	const struct role_report *report = copy_report_of(m, r, p, now);
 	return report != NULL && report->copy.state == COPY_REPLICA && report->copy.ticket == 0 &&
-	       report->copy.data == role->record.in_sync.data && report->unfit != UNFIT_LEAVING &&
+	       report->copy.data == role->record.in_sync.data && report->effect != BARS_LEAVING &&
 	       report->record.epoch == role->claim.epoch && !report->copy.is_withdrawing;
 }
 
@@ -267,7 +267,7 @@ static bool is_damaged(const struct copy_report *copy, uint32_t data)
 static bool is_on_its_way(const struct member *m, uint8_t r, const struct role_report *report)
 {
 	return report->copy.state == COPY_REPLICA ||
-	       (m->roles[r].claim.policy.cause == CAUSE_MOVE && report->unfit != UNFIT_FAILED);
+	       (m->roles[r].claim.policy.cause == CAUSE_MOVE && report->effect != BARS_UNTIL_RETRY);
 }
 
 static enum stale_reason judge_replica(const struct member *m, uint8_t r, uint8_t p,
@@ -314,7 +314,7 @@ static enum stale_reason judge(struct step *step, uint8_t r, uint8_t p)
 	const struct role_report *report = copy_report_of(m, r, p, step->now);
 	if (progress_of(m, r, p) == NULL)
 		return STALE_REMOVED;
-	if (m->peers[p].leaving || (report != NULL && report->unfit == UNFIT_LEAVING))
+	if (m->peers[p].leaving || (report != NULL && report->effect == BARS_LEAVING))
 		return STALE_LEAVING;
 	if (may_be_deaf(m, r, p, step->now))
 		return STALE_NOT;
@@ -503,7 +503,7 @@ enum move_wait in_sync_prepare_move(struct step *step, uint8_t r, uint8_t target
 	lead->move_requester = requester;
 	lead->move_request = request;
 	lead->is_move_asked = true;
-	const bool is_ready = lead->has_checkpoint && report->unfit != UNFIT_STALE &&
+	const bool is_ready = lead->has_checkpoint && report->effect != BARS_UNTIL_SYNC &&
 	                      in_sync_target_is_ready(m, r, step->now);
 	return is_ready ? MOVE_GO : MOVE_WAIT;
 }

@@ -90,11 +90,8 @@ struct event {
 		} resources; /* for EVENT_STARTED, EVENT_RELEASED, EVENT_FAILED and EVENT_WORKS */
 		struct {
 			uint8_t role;
-			bool fit;
-			bool follows; /* the node is unfit, but only because of UNFIT_FOLLOW */
-			bool yields;  /* the node is unfit, but only because of UNFIT_YIELDS */
-			/* the node is unfit, but only because of UNFIT_CHECKING */
-			bool is_checking;
+			/* the effect of the conditions that only the host can detect */
+			enum condition_effect effect;
 		} fitness;
 		struct {
 			uint8_t role;

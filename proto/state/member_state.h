@@ -224,10 +224,8 @@ struct role {
 	struct claim claim;
 	enum role_phase phase;
 	struct span release; /* the release that the role needs on this host; see EVENT_RELEASE */
-	bool resources_fit;
-	/* The node is unfit only because of UNFIT_FOLLOW, UNFIT_YIELDS or UNFIT_CHECKING,
-	 * respectively. */
-	bool follows, yields, is_checking;
+	enum condition_effect
+	    host_effect;  /* the effect of the host's conditions; see EVENT_FITNESS */
 	uint16_t penalty; /* this node's probe penalty; see EVENT_PENALTY */
 	struct ranking ranking;
 	struct influence influence;

@@ -151,7 +151,7 @@ static enum code check_answer(const struct heartbeat *heartbeat, uint8_t index, 
 		return error_set(error, CODE_INVALID,
 		                 "invalid heartbeat: answer %u has the unknown result code %u",
 		                 index, (unsigned)answer->verdict);
-	if (answer->verdict == VERDICT_UNFIT && answer->detail >= UNFIT_REASONS)
+	if (answer->verdict == VERDICT_UNFIT && answer->detail >= CONDITION_EFFECTS)
 		return error_set(error, CODE_INVALID,
 		                 "invalid heartbeat: answer %u has the unknown reason code %u",
 		                 index, answer->detail);
@@ -179,7 +179,7 @@ static enum code check_placement(const struct role_report *report, uint8_t index
 		                 "invalid heartbeat: role entry %u has a probe penalty, but the "
 		                 "sender is not one of the role's nodes",
 		                 index);
-	if (report->readiness != READY && !report->is_candidate)
+	if (report->no_takeover != CONDITION_NONE && !report->is_candidate)
 		return error_set(error, CODE_INVALID,
 		                 "invalid heartbeat: role entry %u says that the sender is not "
 		                 "ready, but it is not one of the role's nodes",
@@ -198,10 +198,10 @@ static enum code check_claim(const struct role_report *report, uint8_t index, st
 		return error_set(error, CODE_INVALID,
 		                 "invalid heartbeat: role entry %u has the unknown claim state %u",
 		                 index, (unsigned)report->claim);
-	if ((unsigned)report->unfit >= UNFIT_REASONS)
+	if ((unsigned)report->effect >= CONDITION_EFFECTS)
 		return error_set(error, CODE_INVALID,
 		                 "invalid heartbeat: role entry %u has the unknown reason code %u",
-		                 index, (unsigned)report->unfit);
+		                 index, (unsigned)report->effect);
 	if ((unsigned)report->phase >= ROLE_PHASES)
 		return error_set(error, CODE_INVALID,
 		                 "invalid heartbeat: role entry %u has the unknown phase code %u",
@@ -426,29 +426,6 @@ const char *claim_word(enum claim_state state)
 	return words[state];
 }
 
-const char *unfit_word(enum unfit unfit)
-{
-	static const char *const words[UNFIT_REASONS] = {
-	    [UNFIT_NOT] = "fit",
-	    [UNFIT_UNLISTED] = "not-listed",
-	    [UNFIT_LEAVING] = "leaving",
-	    [UNFIT_PAUSED] = "paused",
-	    [UNFIT_RESOURCE] = "resource-unfit",
-	    [UNFIT_FAILED] = "failed-here",
-	    [UNFIT_MUTE] = "may-not-vote-yet",
-	    [UNFIT_LEASE] = "lease-cannot-be-held",
-	    [UNFIT_NETWORK] = "not-heard-on-network",
-	    [UNFIT_CONSTRAINT] = "constraint",
-	    [UNFIT_DISK] = "disk-not-writable",
-	    [UNFIT_QUORUM] = "no-quorum",
-	    [UNFIT_FOLLOW] = "follows",
-	    [UNFIT_YIELDS] = "last-resort",
-	    [UNFIT_STALE] = "stale",
-	    [UNFIT_CHECKING] = "checking",
-	};
-	return words[unfit];
-}
-
 const char *phase_word(enum role_phase phase)
 {
 	static const char *const words[ROLE_PHASES] = {
@@ -467,8 +444,6 @@ const char *resource_word(enum resource_state state)
 	    [RESOURCE_UP] = "up",         [RESOURCE_STOPPING] = "stopping",
 	    [RESOURCE_FAILED] = "failed", [RESOURCE_STOPPED] = "stopped",
 	    [RESOURCE_STRAY] = "stray",   [RESOURCE_WAS_STRAY] = "was-stray",
-	    [RESOURCE_UNFIT] = "unfit",   [RESOURCE_PENALTY] = "penalty",
-	    [RESOURCE_COPY] = "copy",
 	};
 	return words[state];
 }

@@ -9,6 +9,7 @@
 #include <stdint.h>
 
 #include "proto/base/clock.h"
+#include "proto/base/condition.h"
 #include "proto/base/error.h"
 #include "proto/base/generation.h"
 #include "proto/base/limits.h"
@@ -20,37 +21,6 @@
 
 enum claim_state { CLAIM_NONE, CLAIM_SEEKING, CLAIM_HOLDING, CLAIM_RELEASING };
 enum { CLAIM_STATES = CLAIM_RELEASING + 1 };
-
-/* Why a node cannot own a role now; the first that applies. */
-enum unfit {
-	UNFIT_NOT,      /* the node is fit */
-	UNFIT_UNLISTED, /* the node is not in the role's nodes, or does not know the role */
-	UNFIT_LEAVING,  /* the node is shutting down */
-	UNFIT_PAUSED,   /* an operator paused the node */
-	UNFIT_RESOURCE, /* a resource cannot run here, such as an interface without carrier */
-	UNFIT_FAILED,   /* the role failed on the node, which may try again after a back-off */
-	/* Another role keeps this role off the node; see constraint.h. */
-	UNFIT_CONSTRAINT,
-	/* the node is fit, but the system that the role follows is active elsewhere */
-	UNFIT_FOLLOW,
-	UNFIT_YIELDS,  /* the node takes over only if no other node can; see readiness_yields */
-	UNFIT_STALE,   /* the node's copy of the data is not in sync, or does not run */
-	UNFIT_LEASE,   /* the node's lease is too short for these voters; sent as UNFIT_FAILED */
-	UNFIT_NETWORK, /* the node is not heard on the role's network; sent as UNFIT_RESOURCE */
-	UNFIT_MUTE,    /* the node may not vote yet; never sent in role reports */
-	/* The next two reasons are never sent in role reports; see readiness_unfit. */
-	UNFIT_DISK,
-	UNFIT_QUORUM,
-	UNFIT_CHECKING, /* a `standby` command has not answered yet */
-};
-enum { UNFIT_REASONS = UNFIT_CHECKING + 1 };
-
-/* Returns whether the reason ends by itself in a moment, so that it is worth waiting for the
- * node. */
-static inline bool unfit_is_transient(enum unfit unfit)
-{
-	return unfit == UNFIT_MUTE || unfit == UNFIT_CHECKING;
-}
 
 /* The state of a role's resources on the sender. */
 enum role_phase { PHASE_DOWN, PHASE_STARTING, PHASE_UP, PHASE_STOPPING };
@@ -154,7 +124,7 @@ enum verdict {
 	VERDICT_UNLISTED,    /* the target is not among the role's nodes */
 	VERDICT_PAUSED,      /* the target is paused */
 	VERDICT_UNREACHABLE, /* the target is not heard by the owner */
-	VERDICT_UNFIT,       /* the target cannot own the role; `detail` has its enum unfit */
+	VERDICT_UNFIT,       /* the target cannot own the role; `detail` is a condition_general */
 	VERDICT_MISMATCH,    /* the target has another definition of the role */
 	VERDICT_NO_TARGET,   /* no other node could take the role now */
 	VERDICT_BUSY,        /* another request for the role is under way */
@@ -207,6 +177,10 @@ struct echo {
 	struct path_echo paths[PATHS_MAX];
 };
 
+/* The reasons in role_report.no_takeover, by their number on the wire. */
+static const enum condition_code REPORTED_NO_TAKEOVER[] = {CONDITION_NONE, CONDITION_DISK,
+                                                           CONDITION_FENCE, CONDITION_LIMIT};
+
 struct role_report {
 	uint64_t role;
 	/* For a brief report, the position of the role, from 1, in the list that heartbeat.roles_id
@@ -221,7 +195,7 @@ struct role_report {
 	enum claim_state claim;
 	/* the last epoch that the sender used; kept after `none` for display */
 	uint64_t claim_epoch;
-	enum unfit unfit;
+	enum condition_effect effect; /* the effect of all the sender's conditions for the role */
 	enum role_phase phase;
 	uint8_t failures;    /* recent failures of the role on the sender, clamped */
 	uint16_t penalty;    /* the weight of the sender's failing probes, or PENALTY_UNKNOWN */
@@ -238,8 +212,8 @@ struct role_report {
 	bool in_maintenance; /* the sender holds the role, and it or a resource is in maintenance */
 	/* the time left of the whole role's maintenance, rounded up, or 0 */
 	uint32_t maintenance_s;
-	/* Why the sender could not take over if the owner failed; READINESS_LIMIT at most. */
-	enum readiness readiness;
+	/* Why the sender could not take over if the owner failed; one of REPORTED_NO_TAKEOVER. */
+	enum condition_code no_takeover;
 	struct copy_report copy;
 
 	/* The next fields describe the sender's vote. */
@@ -320,7 +294,8 @@ struct heartbeat {
 	/* These reports are for display, and for a node's judgment of its own fitness. No protocol
 	 * rule reads them. */
 	struct host_report host;
-	struct fault_report faults;
+	uint8_t condition_count;
+	struct condition_report conditions[CONDITIONS_PER_PAGE];
 	uint8_t match_count;
 	struct match_report matches[MATCHES_PER_PAGE];
 
@@ -335,7 +310,6 @@ enum code heartbeat_check(const struct heartbeat *heartbeat, struct error *error
 
 /* These return the names of enum values for display, logs and JSON; never NULL. */
 const char *claim_word(enum claim_state state);
-const char *unfit_word(enum unfit unfit);
 const char *phase_word(enum role_phase phase);
 const char *resource_word(enum resource_state state);
 const char *wanted_word(enum wanted wanted);

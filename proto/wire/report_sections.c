@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The sections with text for people: resources, disarm, host, faults and matches. Only an entry
- * that overruns its section makes a page with resources or matches invalid.
+ * The sections with text for people: resources, disarm, host, conditions and matches. Only an
+ * entry that overruns its section makes a page with such reports invalid.
  */
 #include <assert.h>
 #include <string.h>
@@ -31,27 +31,36 @@ void wire_get_text(struct reader *reader, char *text, size_t size)
 	text[used] = '\0';
 }
 
+static void put_resource(struct writer *writer, const struct resource_report *report)
+{
+	size_t length = strnlen(report->detail, sizeof report->detail - 1);
+	const bool has_maintenance = report->maintenance_s != 0 || report->reason[0] != '\0';
+	if (has_maintenance)
+		length += MAINTENANCE_BYTES + strnlen(report->reason, sizeof report->reason - 1);
+	writer_put(writer, report->role, 8);
+	writer_put(writer, report->resource, 8);
+	writer_put(writer, FIXED_BYTES + length, 1);
+	writer_put(writer, report->state, 1);
+	writer_put(writer, report->seconds, 4);
+	wire_put_text(writer, report->detail, sizeof report->detail);
+	if (!has_maintenance)
+		return;
+	writer_put(writer, report->maintenance_s, 4);
+	wire_put_text(writer, report->reason, sizeof report->reason);
+}
+
+size_t wire_resource_bytes(const struct resource_report *report)
+{
+	struct writer writer = {};
+	put_resource(&writer, report);
+	return writer.used;
+}
+
 void wire_put_resources(struct writer *writer, const struct heartbeat *heartbeat)
 {
-	for (uint8_t i = 0; i < heartbeat->resource_count; i++) {
-		const struct resource_report *report = &heartbeat->resources[i];
-		size_t length = strnlen(report->detail, sizeof report->detail - 1);
-		const bool has_maintenance =
-		    report->maintenance_s != 0 || report->reason[0] != '\0';
-		if (has_maintenance)
-			length +=
-			    MAINTENANCE_BYTES + strnlen(report->reason, sizeof report->reason - 1);
-		writer_put(writer, report->role, 8);
-		writer_put(writer, report->resource, 8);
-		writer_put(writer, FIXED_BYTES + length, 1);
-		writer_put(writer, report->state, 1);
-		writer_put(writer, report->seconds, 4);
-		wire_put_text(writer, report->detail, sizeof report->detail);
-		if (!has_maintenance)
-			continue;
-		writer_put(writer, report->maintenance_s, 4);
-		wire_put_text(writer, report->reason, sizeof report->reason);
-	}
+	assert(heartbeat->resource_count <= RESOURCES_PER_PAGE);
+	for (uint8_t i = 0; i < heartbeat->resource_count; i++)
+		put_resource(writer, &heartbeat->resources[i]);
 }
 
 bool wire_has_reminder(const struct heartbeat *heartbeat)
@@ -94,10 +103,22 @@ enum code wire_get_disarm(struct reader *reader, struct heartbeat *heartbeat, st
 	return CODE_OK;
 }
 
+static void put_host(struct writer *writer, const struct host_report *report)
+{
+	writer_put(writer, report->wall_ms, 8);
+	wire_put_text(writer, report->version, sizeof report->version);
+}
+
+size_t wire_host_bytes(const struct host_report *report)
+{
+	struct writer writer = {};
+	put_host(&writer, report);
+	return writer.used;
+}
+
 void wire_put_host(struct writer *writer, const struct heartbeat *heartbeat)
 {
-	writer_put(writer, heartbeat->host.wall_ms, 8);
-	wire_put_text(writer, heartbeat->host.version, sizeof heartbeat->host.version);
+	put_host(writer, &heartbeat->host);
 }
 
 enum code wire_get_host(struct reader *reader, struct heartbeat *heartbeat, struct error *error)
@@ -111,21 +132,52 @@ enum code wire_get_host(struct reader *reader, struct heartbeat *heartbeat, stru
 	return CODE_OK;
 }
 
-void wire_put_faults(struct writer *writer, const struct heartbeat *heartbeat)
+enum { CONDITION_FIXED_BYTES = 3 }; /* a condition's code, effect and text length */
+static_assert(CONDITION_CODES <= UINT8_MAX && CONDITION_TEXT_BYTES - 1 <= UINT8_MAX,
+              "the code of a condition and the length of its text must each fit into one byte");
+
+static void put_condition(struct writer *writer, const struct condition_report *report)
 {
-	writer_put(writer, heartbeat->faults.problems, 1);
-	writer_put(writer, heartbeat->faults.risks, 1);
-	wire_put_text(writer, heartbeat->faults.text, sizeof heartbeat->faults.text);
+	const struct condition *condition = &report->condition;
+	const size_t length = strnlen(condition->text, sizeof condition->text - 1);
+	writer_put(writer, report->role, 8);
+	writer_put(writer, CONDITION_FIXED_BYTES + length, 2);
+	writer_put(writer, condition->code, 1);
+	writer_put(writer, condition->effect, 1);
+	wire_put_text(writer, condition->text, sizeof condition->text);
 }
 
-enum code wire_get_faults(struct reader *reader, struct heartbeat *heartbeat, struct error *error)
+size_t wire_condition_bytes(const struct condition_report *report)
 {
-	struct fault_report *faults = &heartbeat->faults;
-	(void)error;
-	faults->is_present = true;
-	faults->problems = (uint8_t)reader_take(reader, 1);
-	faults->risks = (uint8_t)reader_take(reader, 1);
-	wire_get_text(reader, faults->text, sizeof faults->text);
+	struct writer writer = {};
+	put_condition(&writer, report);
+	return writer.used;
+}
+
+void wire_put_conditions(struct writer *writer, const struct heartbeat *heartbeat)
+{
+	assert(heartbeat->condition_count <= CONDITIONS_PER_PAGE);
+	for (uint8_t i = 0; i < heartbeat->condition_count; i++)
+		put_condition(writer, &heartbeat->conditions[i]);
+}
+
+enum code wire_get_conditions(struct reader *reader, struct heartbeat *heartbeat,
+                              struct error *error)
+{
+	while (reader->left > 0 && !reader->truncated) {
+		struct condition_report report = {.role = reader_take(reader, 8)};
+		struct reader part = reader_part(reader, (size_t)reader_take(reader, 2));
+		/* An unknown code is kept, because its effect and its text can still be shown. */
+		report.condition.code = (enum condition_code)reader_take(&part, 1);
+		report.condition.effect = (enum condition_effect)reader_take(&part, 1);
+		wire_get_text(&part, report.condition.text, sizeof report.condition.text);
+		if (part.truncated)
+			return error_set(error, CODE_INVALID,
+			                 "condition %u in the received heartbeat is truncated",
+			                 heartbeat->condition_count);
+		if (heartbeat->condition_count < CONDITIONS_PER_PAGE)
+			heartbeat->conditions[heartbeat->condition_count++] = report;
+	}
 	return CODE_OK;
 }
 
@@ -167,23 +219,32 @@ enum {
 static_assert(MATCH_FIXED_BYTES + MATCH_DIGESTS_MAX * DIGEST_BYTES <= UINT8_MAX,
               "the length of a [match] report must fit into one byte");
 
+static void put_match(struct writer *writer, const struct match_report *report)
+{
+	assert(report->digest_count <= MATCH_DIGESTS_MAX);
+	writer_put(writer, report->match, 8);
+	writer_put(writer, MATCH_FIXED_BYTES + (uint64_t)report->digest_count * DIGEST_BYTES, 1);
+	writer_put(writer, report->state, 1);
+	writer_put(writer, report->days, 2);
+	writer_put(writer, report->digest_count, 1);
+	for (uint8_t d = 0; d < report->digest_count; d++) {
+		writer_put(writer, report->digests[d].member, 8);
+		writer_put(writer, report->digests[d].digest, 8);
+	}
+}
+
+size_t wire_match_bytes(const struct match_report *report)
+{
+	struct writer writer = {};
+	put_match(&writer, report);
+	return writer.used;
+}
+
 void wire_put_matches(struct writer *writer, const struct heartbeat *heartbeat)
 {
 	assert(heartbeat->match_count <= MATCHES_PER_PAGE);
-	for (uint8_t i = 0; i < heartbeat->match_count; i++) {
-		const struct match_report *report = &heartbeat->matches[i];
-		assert(report->digest_count <= MATCH_DIGESTS_MAX);
-		writer_put(writer, report->match, 8);
-		writer_put(writer,
-		           MATCH_FIXED_BYTES + (uint64_t)report->digest_count * DIGEST_BYTES, 1);
-		writer_put(writer, report->state, 1);
-		writer_put(writer, report->days, 2);
-		writer_put(writer, report->digest_count, 1);
-		for (uint8_t d = 0; d < report->digest_count; d++) {
-			writer_put(writer, report->digests[d].member, 8);
-			writer_put(writer, report->digests[d].digest, 8);
-		}
-	}
+	for (uint8_t i = 0; i < heartbeat->match_count; i++)
+		put_match(writer, &heartbeat->matches[i]);
 }
 
 static void get_digests(struct reader *reader, struct match_report *report)

@@ -1,35 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The smaller parts of a heartbeat: readiness, fencing, dropouts, disarming, resources,
- * matches and the host.
+ * matches, conditions and the host.
  */
 #pragma once
 
 #include <stdint.h>
 
+#include "proto/base/condition.h"
 #include "proto/base/limits.h"
-
-enum readiness {
-	READY,
-	/* A node reports the next three reasons for each role; see role_report.readiness. */
-	READINESS_DISK, /* the node would have to write its state first, and cannot */
-	/* the node would have to fence the owner, and its agent fails or is missing */
-	READINESS_FENCE,
-	READINESS_LIMIT,  /* failover_limit would hold the node back */
-	READINESS_QUORUM, /* the node would not get the votes of a majority */
-	/* the node would get a majority if it could write to the passive witness */
-	READINESS_WITNESS,
-	/* the node would get a majority if all voters could store its vote or its in-sync set */
-	READINESS_VOTER_DISK,
-	READINESS_MUTE,    /* the node abstains, or is recovering its state */
-	READINESS_UNHEARD, /* the node is down, or no recent heartbeat from it is known here */
-};
-enum { READINESS_REASONS = READINESS_UNHEARD + 1 };
-
-/* These describe a readiness: as one word for JSON, and as a clause about the node ("it cannot
- * ..."). READY gives "". */
-const char *readiness_word(enum readiness readiness);
-const char *readiness_text(enum readiness readiness);
 
 /* What would keep the sender from taking over a role; all zero if nothing is wrong. */
 struct readiness_report {
@@ -101,15 +80,8 @@ enum resource_state {
 	/* The following states describe a role that the sender does not own. */
 	RESOURCE_STRAY,     /* the resource runs on the sender */
 	RESOURCE_WAS_STRAY, /* the resource recently ran on the sender */
-	/* the role cannot run on the sender; `detail` says why, continued in `reason` */
-	RESOURCE_UNFIT,
-	/* `detail` and `reason` say why the sender, which may be the owner, has a penalty */
-	RESOURCE_PENALTY,
-	/* `detail` and `reason` describe the copy of the data on the sender, which may be the
-	 * owner */
-	RESOURCE_COPY,
 };
-enum { RESOURCE_STATES = RESOURCE_COPY + 1 };
+enum { RESOURCE_STATES = RESOURCE_WAS_STRAY + 1 };
 
 /* One resource of a role that the sender owns, or a stray. */
 struct resource_report {
@@ -159,12 +131,10 @@ struct host_report {
 	char version[VERSION_BYTES]; /* the sender's failoverd version; see byte_of_text */
 };
 
-enum { FAULT_TEXT_BYTES = 200 };
+enum { CONDITIONS_PER_PAGE = 4 };
 
-/* A summary of the faults that only the sender can observe. */
-struct fault_report {
-	bool is_present;             /* false if this page says nothing about faults */
-	uint8_t problems;            /* the number of faults that make the cluster unhealthy */
-	uint8_t risks;               /* the number of faults that make the cluster degraded */
-	char text[FAULT_TEXT_BYTES]; /* describes the most severe fault; see byte_of_text */
+/* A condition of the sender, for display only. Elections read role_report.effect. */
+struct condition_report {
+	uint64_t role; /* 0 if the condition is about the member as a whole */
+	struct condition condition;
 };

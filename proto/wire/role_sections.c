@@ -4,6 +4,7 @@
  */
 #include <assert.h>
 
+#include "proto/base/count.h"
 #include "proto/record/varint.h"
 #include "proto/wire/sections.h"
 
@@ -23,7 +24,7 @@ enum {
 	MORE_EXPIRED = 1 << 1,
 	MORE_GATED = 1 << 2,
 	MORE_MAINTENANCE = 1 << 3,
-	MORE_READINESS = 1 << 4, /* the readiness takes two bits, starting with this one */
+	MORE_NO_TAKEOVER = 1 << 4, /* the reason takes two bits, starting with this one */
 	MORE_PENALTY = 1 << 6,
 	MORE_COPIES = 1 << 7, /* the in-sync set follows, and then the copy if it is known */
 };
@@ -49,7 +50,7 @@ static void put_candidate(struct writer *writer, const struct role_report *repor
 {
 	writer_put(writer, report->claim, 1);
 	writer_put(writer, report->phase, 1);
-	writer_put(writer, report->unfit, 1);
+	writer_put(writer, report->effect, 1);
 	writer_put(writer, report->failures, 1);
 	writer_put(writer, report->definition, 4);
 	writer_put(writer, report->claim_epoch, 8);
@@ -60,7 +61,7 @@ static void get_candidate(struct reader *reader, struct role_report *report)
 	report->is_candidate = true;
 	report->claim = (enum claim_state)reader_take(reader, 1);
 	report->phase = (enum role_phase)reader_take(reader, 1);
-	report->unfit = (enum unfit)reader_take(reader, 1);
+	report->effect = (enum condition_effect)reader_take(reader, 1);
 	report->failures = (uint8_t)reader_take(reader, 1);
 	report->definition = (uint32_t)reader_take(reader, 4);
 	report->claim_epoch = reader_take(reader, 8);
@@ -134,12 +135,20 @@ static bool has_copies(const struct role_report *report)
 	return report->record.in_sync.version != 0 || report->copy.state != COPY_UNKNOWN;
 }
 
+static unsigned number_of(enum condition_code no_takeover)
+{
+	unsigned number = COUNT_OF(REPORTED_NO_TAKEOVER) - 1;
+	while (number > 0 && REPORTED_NO_TAKEOVER[number] != no_takeover)
+		number--;
+	return number;
+}
+
 static unsigned candidate_bits(const struct role_report *report)
 {
 	return (report->placed ? MORE_PLACED : 0u) | (report->expired ? MORE_EXPIRED : 0u) |
 	       (release_is_gated(report->release) ? MORE_GATED : 0u) |
 	       (report->in_maintenance ? MORE_MAINTENANCE : 0u) |
-	       (unsigned)report->readiness * MORE_READINESS |
+	       number_of(report->no_takeover) * MORE_NO_TAKEOVER |
 	       (report->penalty != 0 ? MORE_PENALTY : 0u);
 }
 
@@ -189,7 +198,7 @@ static bool get_role(struct reader *reader, struct role_report *report)
 	report->expired = (more & MORE_EXPIRED) != 0;
 	report->release = span_ms((more & MORE_GATED) != 0 ? GATED_RELEASE_MS : 0);
 	report->in_maintenance = (more & MORE_MAINTENANCE) != 0;
-	report->readiness = (enum readiness)(more / MORE_READINESS & 3);
+	report->no_takeover = REPORTED_NO_TAKEOVER[more / MORE_NO_TAKEOVER & 3];
 	if (report->in_maintenance)
 		report->maintenance_s = (uint32_t)reader_take(&part, 4);
 	if ((more & MORE_PENALTY) != 0)
@@ -335,7 +344,7 @@ enum {
 bool wire_is_brief(const struct heartbeat *page, const struct role_report *report)
 {
 	if (page->roles_id == 0 || report->number == 0 || report->successor != 0 ||
-	    report->expired || report->in_maintenance || report->readiness != READY ||
+	    report->expired || report->in_maintenance || report->no_takeover != CONDITION_NONE ||
 	    has_copies(report))
 		return false;
 	const struct source source = source_at(page, source_of(page, report));
@@ -372,14 +381,13 @@ static uint8_t bits_of(const struct role_report *report)
 
 static void pack_candidate(struct codec *codec, struct role_report *report)
 {
-	static_assert(UNFIT_REASONS <= 16,
-	              "the reason why a node cannot own a role must fit into four bits");
+	static_assert(CONDITION_EFFECTS <= 16, "an effect must fit into four bits");
 	uint8_t state = (uint8_t)((unsigned)report->claim | (unsigned)report->phase << 2 |
-	                          (unsigned)report->unfit << 4);
+	                          (unsigned)report->effect << 4);
 	pack_u8(codec, &state);
 	report->claim = (enum claim_state)(state & 3);
 	report->phase = (enum role_phase)(state >> 2 & 3);
-	report->unfit = (enum unfit)(state >> 4);
+	report->effect = (enum condition_effect)(state >> 4);
 	pack_distance(codec, &report->claim_epoch, report->top);
 }
 

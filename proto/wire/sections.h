@@ -32,8 +32,9 @@ enum code wire_get_activities(struct reader *reader, struct heartbeat *page, str
 void wire_put_host(struct writer *writer, const struct heartbeat *heartbeat);
 enum code wire_get_host(struct reader *reader, struct heartbeat *heartbeat, struct error *error);
 
-void wire_put_faults(struct writer *writer, const struct heartbeat *heartbeat);
-enum code wire_get_faults(struct reader *reader, struct heartbeat *heartbeat, struct error *error);
+void wire_put_conditions(struct writer *writer, const struct heartbeat *heartbeat);
+enum code wire_get_conditions(struct reader *reader, struct heartbeat *heartbeat,
+                              struct error *error);
 
 void wire_put_matches(struct writer *writer, const struct heartbeat *heartbeat);
 enum code wire_get_matches(struct reader *reader, struct heartbeat *heartbeat, struct error *error);

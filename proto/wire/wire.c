@@ -522,9 +522,9 @@ static bool has_host(const struct heartbeat *heartbeat)
 	return heartbeat->host.wall_ms != 0;
 }
 
-static bool has_faults(const struct heartbeat *heartbeat)
+static bool has_conditions(const struct heartbeat *heartbeat)
 {
-	return heartbeat->faults.is_present;
+	return heartbeat->condition_count > 0;
 }
 
 static bool has_matches(const struct heartbeat *heartbeat)
@@ -564,7 +564,7 @@ static const struct section {
     {16, STATEMENT, false, "releases", wire_has_releases, wire_put_releases, wire_get_releases},
     {15, STATEMENT, false, "generation", has_generation, put_generation, get_generation},
     {11, REPORTS, false, "host", has_host, wire_put_host, wire_get_host},
-    {20, REPORTS, false, "faults", has_faults, wire_put_faults, wire_get_faults},
+    {21, REPORTS, false, "conditions", has_conditions, wire_put_conditions, wire_get_conditions},
     {9, REPORTS, false, "resources", has_resources, wire_put_resources, wire_get_resources},
     {12, REPORTS, false, "matches", has_matches, wire_put_matches, wire_get_matches},
     {14, REPORTS, false, "dropouts", has_dropouts, put_dropouts, get_dropouts},

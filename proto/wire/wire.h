@@ -73,6 +73,11 @@ size_t wire_brief_bytes(const struct heartbeat *page, const struct role_report *
 /* Returns what a report adds to the section of releases, which those two sizes leave out. The
  * first report that adds anything adds WIRE_RELEASES_HEAD_BYTES as well. */
 size_t wire_release_bytes(const struct role_report *report);
+/* These return what one more report adds to its section. */
+size_t wire_host_bytes(const struct host_report *report);
+size_t wire_match_bytes(const struct match_report *report);
+size_t wire_condition_bytes(const struct condition_report *report);
+size_t wire_resource_bytes(const struct resource_report *report);
 
 /* Reads a body. Every count is bounded before use, unknown sections are skipped, a second section
  * of a known kind, a truncated one or a value out of range is CODE_INVALID (with text), and

@@ -182,6 +182,15 @@ static void print_copy(unsigned number, const struct copy_report *copy)
 		                             {0}});
 }
 
+/* Returns the number that a role report has for the reason. */
+static int number_of(enum condition_code no_takeover)
+{
+	int number = 0;
+	while (REPORTED_NO_TAKEOVER[number] != no_takeover)
+		number++;
+	return number;
+}
+
 static void print_role(unsigned number, const struct role_report *role)
 {
 	print_fields("claim", number,
@@ -190,7 +199,7 @@ static void print_role(unsigned number, const struct role_report *role)
 	                             {"candidate", role->is_candidate},
 	                             {"claim", role->claim},
 	                             {"epoch", role->claim_epoch},
-	                             {"unfit", role->unfit},
+	                             {"unfit", role->effect},
 	                             {"phase", role->phase},
 	                             {"failures", role->failures},
 	                             {"penalty", role->penalty},
@@ -203,7 +212,7 @@ static void print_role(unsigned number, const struct role_report *role)
 	                             {"placed", role->placed},
 	                             {"maintenance", role->in_maintenance},
 	                             {"left", role->maintenance_s},
-	                             {"readiness", role->readiness},
+	                             {"readiness", (uint64_t)number_of(role->no_takeover)},
 	                             {0}});
 	print_fields("vote", number,
 	             (struct fact[]){{"holder", role->holder},
@@ -515,11 +524,12 @@ static void print_wire_numbers(void)
 	print_list("change", (int[]){CHANGE_NONE, CHANGE_ADD, CHANGE_REMOVE, END});
 	print_list("match", (int[]){MATCH_READ, MATCH_MISSING, MATCH_UNREADABLE, END});
 	print_list("readiness",
-	           (int[]){READY, READINESS_DISK, READINESS_FENCE, READINESS_LIMIT, END});
-	print_list("unfit",
-	           (int[]){UNFIT_NOT, UNFIT_UNLISTED, UNFIT_LEAVING, UNFIT_PAUSED, UNFIT_RESOURCE,
-	                   UNFIT_FAILED, UNFIT_CONSTRAINT, UNFIT_FOLLOW, UNFIT_YIELDS, UNFIT_STALE,
-	                   UNFIT_LEASE, UNFIT_NETWORK, UNFIT_MUTE, UNFIT_DISK, UNFIT_QUORUM, END});
+	           (int[]){number_of(CONDITION_NONE), number_of(CONDITION_DISK),
+	                   number_of(CONDITION_FENCE), number_of(CONDITION_LIMIT), END});
+	print_list("unfit", (int[]){ALLOWS, BARS_UNLISTED, BARS_LEAVING, BARS_PAUSED, BARS,
+	                            BARS_UNTIL_RETRY, BARS_BY_PLACEMENT, BARS_AS_FOLLOWER, YIELDS,
+	                            BARS_UNTIL_SYNC, CONDITION_LEASE, CONDITION_NETWORK,
+	                            CONDITION_MUTE, CONDITION_DISK, CONDITION_QUORUM, END});
 	print_list("request", (int[]){REQUEST_MOVE, REQUEST_STOP, REQUEST_START, REQUEST_PAUSE,
 	                              REQUEST_RESUME, REQUEST_CLEAR, REQUEST_RESTART,
 	                              REQUEST_RELOAD, REQUEST_SEED, REQUEST_RESEED, END});
@@ -529,10 +539,9 @@ static void print_wire_numbers(void)
 	                   VERDICT_BUSY, VERDICT_SUPERSEDED, VERDICT_STOPPED, VERDICT_NO_OWNER,
 	                   VERDICT_TIMEOUT, VERDICT_TABLE_FULL, VERDICT_HELD, VERDICT_FAILED,
 	                   VERDICT_NOT_UP, VERDICT_UNSUPPORTED, END});
-	print_list("resource",
-	           (int[]){RESOURCE_DOWN, RESOURCE_STARTING, RESOURCE_UP, RESOURCE_STOPPING,
-	                   RESOURCE_FAILED, RESOURCE_STOPPED, RESOURCE_STRAY, RESOURCE_WAS_STRAY,
-	                   RESOURCE_UNFIT, RESOURCE_PENALTY, RESOURCE_COPY, END});
+	print_list("resource", (int[]){RESOURCE_DOWN, RESOURCE_STARTING, RESOURCE_UP,
+	                               RESOURCE_STOPPING, RESOURCE_FAILED, RESOURCE_STOPPED,
+	                               RESOURCE_STRAY, RESOURCE_WAS_STRAY, END});
 	print_list("copy",
 	           (int[]){COPY_UNKNOWN, COPY_EMPTY, COPY_STOPPED, COPY_STARTING, COPY_REPLICA,
 	                   COPY_DIVERGED, COPY_PRIMARY, COPY_BROKEN, COPY_UNRESPONSIVE, END});

@@ -67,7 +67,8 @@ daemon_tests = {
   'peers': {
     'net': [],
     'remote': [],
-    'resource_news': [],
+    'bulletin': [],
+    'resource_reports': [],
   },
   'platform': {
     'child': [],
@@ -83,6 +84,7 @@ daemon_tests = {
     'watchdog_pace': ['pure'],
   },
   'readiness': {
+    'host_role': [],
     'hosts': [],
     'match_look': [],
     'match_looker': [],

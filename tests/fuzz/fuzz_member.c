@@ -104,7 +104,7 @@ static void change_host(struct game *g)
 	uint8_t bits = (uint8_t)game_take(g, 1);
 	game_step(g, (struct event){.kind = EVENT_FITNESS,
 	                            .as.fitness = {.role = (uint8_t)(bits % GAME_ROLES),
-	                                           .fit = (bits & 2) != 0}});
+	                                           .effect = (bits & 2) != 0 ? ALLOWS : BARS}});
 	game_step(g, (struct event){.kind = EVENT_STRAY, .as.is_stray = (bits & 4) != 0});
 	const uint8_t role = bits % GAME_ROLES;
 	if (bits / 8 % 4 != 0)

@@ -89,8 +89,8 @@ static void vote_for_it(struct heartbeat *page, const struct heartbeat *its)
 			own->copy = (struct copy_report){.state = COPY_REPLICA,
 			                                 .data = report->record.in_sync.data,
 			                                 .durable = report->copy.durable};
-		if (report->unfit == UNFIT_STALE)
-			own->unfit = UNFIT_STALE;
+		if (report->effect == BARS_UNTIL_SYNC)
+			own->effect = BARS_UNTIL_SYNC;
 		if (!claims)
 			continue;
 		own->holder = its->sender;
@@ -196,7 +196,7 @@ static void lie_of_a_claim(struct game *g, struct heartbeat *page)
 	report->may_run = (bits & 32) != 0 && report->claim == CLAIM_RELEASING;
 	report->claim_epoch = take_epoch(g);
 	report->failures = (uint8_t)game_take(g, 1);
-	report->unfit = (enum unfit)(game_take(g, 1) % UNFIT_REASONS);
+	report->effect = (enum condition_effect)(game_take(g, 1) % CONDITION_EFFECTS);
 	if (report->claim == CLAIM_NONE && (bits & 64) != 0)
 		report->successor = take_member(g);
 	report->placed = (bits & 128) != 0;
@@ -258,7 +258,7 @@ static void answer(struct game *g, struct heartbeat *page)
 	    .requester = take_member(g),
 	    .request = game_take(g, 1) % 2 == 0 ? known : game_take(g, 8),
 	    .verdict = (enum verdict)(game_take(g, 1) % VERDICTS),
-	    .detail = (uint8_t)(game_take(g, 1) % UNFIT_REASONS),
+	    .detail = (uint8_t)(game_take(g, 1) % CONDITION_EFFECTS),
 	    .target = take_member(g),
 	};
 }

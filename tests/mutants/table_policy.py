@@ -158,8 +158,8 @@ POLICY = [
     ),
     Mutant(
         "unelectable-node-ranks-first",
-        "proto/policy/rank.c",
-        "return !readiness_lacks_stored_votes(m, r, node);",
+        "proto/policy/readiness.c",
+        "return !lacks_stored_votes(m, r, node);",
         "return true;",
         "a node that cannot get stored votes leaves a fenced role to one that can",
         killers=("scenario/fence-vote-not-stored",),

@@ -27,7 +27,7 @@ struct role_report role_largest(uint64_t role)
 	    .role = role,
 	    .is_candidate = true,
 	    .claim_epoch = 5,
-	    .unfit = UNFIT_LEAVING,
+	    .effect = BARS_LEAVING,
 	    .phase = PHASE_STOPPING,
 	    .failures = 6,
 	    .penalty = 16,
@@ -91,7 +91,10 @@ struct heartbeat page_matches(void)
 {
 	struct heartbeat page = page_plain();
 	page.host = (struct host_report){1700000000000, "0.1.0"};
-	page.faults = (struct fault_report){true, 1, 2, "a fault"};
+	page.conditions[page.condition_count++].condition =
+	    condition_make(CONDITION_PROBLEM, "a fault");
+	page.conditions[page.condition_count++] =
+	    (struct condition_report){1, condition_make(CONDITION_MATCH, "differs")};
 	for (; page.match_count < MATCHES_PER_PAGE; page.match_count++) {
 		struct match_report *report = &page.matches[page.match_count];
 		*report = (struct match_report){
@@ -150,7 +153,7 @@ static struct answer some_answer(struct random *random)
 	    .requester = some_id(random),
 	    .request = some_id(random),
 	    .verdict = (enum verdict)random_upto(random, VERDICTS - 1),
-	    .detail = (uint8_t)random_upto(random, UNFIT_REASONS - 1),
+	    .detail = (uint8_t)random_upto(random, CONDITION_EFFECTS - 1),
 	    .target = random_upto(random, 2),
 	};
 }
@@ -163,7 +166,7 @@ static struct role_report some_role(struct random *random)
 		report.is_candidate = true;
 		report.claim = (enum claim_state)random_upto(random, CLAIM_STATES - 1);
 		report.claim_epoch = 1 + some_id(random) % EPOCH_MAX;
-		report.unfit = (enum unfit)random_upto(random, UNFIT_REASONS - 1);
+		report.effect = (enum condition_effect)random_upto(random, CONDITION_EFFECTS - 1);
 		report.phase = (enum role_phase)random_upto(random, ROLE_PHASES - 1);
 		report.failures = (uint8_t)random_bits(random);
 		report.definition = (uint32_t)random_bits(random);
@@ -179,7 +182,7 @@ static struct role_report some_role(struct random *random)
 		report.in_maintenance = report.claim == CLAIM_HOLDING && report.failures % 3 == 0;
 		report.penalty = report.failures % 5 == 0 ? (uint16_t)report.definition : 0;
 		report.maintenance_s = report.in_maintenance ? report.failures : 0;
-		report.readiness = (enum readiness)random_upto(random, READINESS_LIMIT);
+		report.no_takeover = REPORTED_NO_TAKEOVER[random_upto(random, 3)];
 	}
 	if (random_upto(random, 1) == 0) {
 		report.holder = some_id(random);
@@ -258,6 +261,22 @@ static void add_matches(struct heartbeat *page, struct random *random)
 	if (random_upto(random, 1) == 0)
 		made.host = (struct host_report){some_id(random) % WALL_MAX_MS + 1, "0.10.2"};
 	keep_if_valid(page, &made);
+}
+
+static void add_conditions(struct heartbeat *page, struct random *random)
+{
+	struct heartbeat made = *page;
+
+	for (uint64_t left = random_upto(random, CONDITIONS_PER_PAGE); left > 0;
+	     left--, made = *page) {
+		struct condition_report *report = &made.conditions[made.condition_count++];
+
+		report->role = random_bits(random);
+		report->condition.code = (enum condition_code)random_upto(random, UINT8_MAX);
+		report->condition.effect = (enum condition_effect)random_upto(random, UINT8_MAX);
+		memset(report->condition.text, 'x', random_upto(random, CONDITION_TEXT_BYTES - 1));
+		keep_if_valid(page, &made);
+	}
 }
 
 static void add_state(struct heartbeat *page, struct random *random)
@@ -352,6 +371,7 @@ struct heartbeat page_random(struct random *random)
 		keep_if_valid(&page, &made);
 	}
 	add_matches(&page, random);
+	add_conditions(&page, random);
 	return page;
 }
 
@@ -382,7 +402,7 @@ static bool answer_equal(const struct answer *a, const struct answer *b)
 static bool role_equal(const struct role_report *a, const struct role_report *b)
 {
 	return a->role == b->role && a->number == b->number && a->is_candidate == b->is_candidate &&
-	       a->claim == b->claim && a->claim_epoch == b->claim_epoch && a->unfit == b->unfit &&
+	       a->claim == b->claim && a->claim_epoch == b->claim_epoch && a->effect == b->effect &&
 	       a->phase == b->phase && a->failures == b->failures &&
 	       a->definition == b->definition && a->successor == b->successor &&
 	       a->holder == b->holder && a->granted == b->granted && stamp_equal(a->by, b->by) &&
@@ -392,7 +412,7 @@ static bool role_equal(const struct role_report *a, const struct role_report *b)
 	       a->placed == b->placed && a->expired == b->expired &&
 	       a->release.ns == b->release.ns && a->abstains == b->abstains &&
 	       a->in_maintenance == b->in_maintenance && a->maintenance_s == b->maintenance_s &&
-	       a->readiness == b->readiness && a->penalty == b->penalty;
+	       a->no_takeover == b->no_takeover && a->penalty == b->penalty;
 }
 
 static bool generation_equal(const struct generation_report *a, const struct generation_report *b)
@@ -472,6 +492,13 @@ static bool match_equal(const struct match_report *a, const struct match_report 
 	return equal;
 }
 
+static bool condition_equal(const struct condition_report *a, const struct condition_report *b)
+{
+	return a->role == b->role && a->condition.code == b->condition.code &&
+	       a->condition.effect == b->condition.effect &&
+	       strcmp(a->condition.text, b->condition.text) == 0;
+}
+
 bool page_equal(const struct heartbeat *a, const struct heartbeat *b)
 {
 	bool equal = head_equal(a, b);
@@ -497,5 +524,8 @@ bool page_equal(const struct heartbeat *a, const struct heartbeat *b)
 		equal = resource_equal(&a->resources[i], &b->resources[i]);
 	for (uint8_t i = 0; equal && i < a->match_count; i++)
 		equal = match_equal(&a->matches[i], &b->matches[i]);
+	equal = equal && a->condition_count == b->condition_count;
+	for (uint8_t i = 0; equal && i < a->condition_count; i++)
+		equal = condition_equal(&a->conditions[i], &b->conditions[i]);
 	return equal;
 }

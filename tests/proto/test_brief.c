@@ -66,7 +66,7 @@ static struct role_report some_brief(struct random *random, const struct heartbe
 	if (report.is_candidate) {
 		report.claim = (enum claim_state)random_upto(random, CLAIM_STATES - 1);
 		report.claim_epoch = 1 + random_upto(random, EPOCH_MAX - 1);
-		report.unfit = (enum unfit)random_upto(random, UNFIT_REASONS - 1);
+		report.effect = (enum condition_effect)random_upto(random, CONDITION_EFFECTS - 1);
 		report.phase = (enum role_phase)random_upto(random, ROLE_PHASES - 1);
 		report.failures = (uint8_t)random_bits(random);
 		report.fences = random_upto(random, 1) == 0;
@@ -193,9 +193,9 @@ START_TEST(a_report_is_brief_only_with_a_list_and_from_a_node_that_is_ready)
 	struct role_report report = report_of(1, &page.echoes[0]);
 	report.by = page.echoes[0].stamp;
 	ck_assert_uint_gt(wire_brief_bytes(&page, &report), 0);
-	report.readiness = READINESS_DISK;
+	report.no_takeover = CONDITION_DISK;
 	ck_assert_uint_eq(wire_brief_bytes(&page, &report), 0);
-	report.readiness = READY;
+	report.no_takeover = CONDITION_NONE;
 	page.roles_id = 0;
 	ck_assert_uint_eq(wire_brief_bytes(&page, &report), 0);
 }

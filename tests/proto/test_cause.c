@@ -64,7 +64,7 @@ START_TEST(what_was_stopped_is_no_takeover)
 	check_cause(c, ALPHA, "stop", NO_MEMBER);
 	cluster_step(
 	    c, ALPHA,
-	    (struct event){.kind = EVENT_FITNESS, .as.fitness = {.role = 0, .fit = false}});
+	    (struct event){.kind = EVENT_FITNESS, .as.fitness = {.role = 0, .effect = BARS}});
 	cluster_request(c, THIRD, REQUEST_START, NO_MEMBER);
 	cluster_run(c, span_ms(5000));
 	ck_assert_uint_eq(cluster_owner(c), BETA);

@@ -54,7 +54,7 @@ START_TEST(failures_are_seen_everywhere_with_their_time_until_they_are_cleared)
 	ck_assert(cluster_decided(c, ALPHA, DECISION_CLEARED));
 	for (uint8_t member = ALPHA; member <= THIRD; member++)
 		ck_assert_uint_eq(seen_by(c, member).failures, 0);
-	ck_assert(seen_by(c, BETA).unfit == UNFIT_NOT);
+	ck_assert(seen_by(c, BETA).effect == ALLOWS);
 	cluster_free(c);
 }
 END_TEST
@@ -100,11 +100,11 @@ START_TEST(the_back_off_after_a_lost_lease_is_cleared)
 		c->deaf[ALPHA] = c->mute[ALPHA] = false;
 	}
 	cluster_run(c, span_ms(1000));
-	ck_assert_int_eq(seen_by(c, ALPHA).unfit, UNFIT_LEASE);
+	ck_assert_int_eq(seen_by(c, ALPHA).condition, CONDITION_LEASE);
 	cluster_request(c, THIRD, REQUEST_CLEAR, ALPHA);
 	cluster_run(c, span_ms(300));
 	ck_assert_int_eq(c->last_answer.verdict, VERDICT_ACCEPTED);
-	ck_assert(seen_by(c, BETA).unfit == UNFIT_NOT);
+	ck_assert(seen_by(c, BETA).effect == ALLOWS);
 	cluster_free(c);
 }
 END_TEST

@@ -38,7 +38,7 @@ static struct lab *open_lab(void)
 	m->timing = (struct timing){span_ms(HEARTBEAT_MS), span_ms(LEASE_MS), span_ms(500)};
 	m->role_count = lab->setup.role_count = 1;
 	m->roles[0].unheard_since = INSTANT_NEVER;
-	m->roles[0].resources_fit = true;
+	m->roles[0].host_effect = ALLOWS;
 	lab->setup.timing = m->timing;
 	lab->setup.member_count = MEMBERS;
 	role->paths = SECOND;
@@ -110,9 +110,9 @@ END_TEST
 START_TEST(where_no_other_node_could_take_the_role_it_stays)
 {
 	struct lab *lab = open_lab();
-	lab->m.peers[BETA].roles[0].report.unfit = UNFIT_RESOURCE;
+	lab->m.peers[BETA].roles[0].report.effect = BARS;
 	ck_assert(is_cut_off(lab, 60000)); /* gamma could */
-	lab->m.peers[GAMMA].roles[0].report.unfit = UNFIT_FAILED;
+	lab->m.peers[GAMMA].roles[0].report.effect = BARS_UNTIL_RETRY;
 	ck_assert(!is_cut_off(lab, 60000));
 	free(lab);
 }

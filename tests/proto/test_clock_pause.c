@@ -74,7 +74,7 @@ START_TEST(a_lease_that_the_pause_outlasted_is_over_although_the_clock_does_not_
 	struct cluster *c = settled();
 	cluster_step(
 	    c, BETA,
-	    (struct event){.kind = EVENT_FITNESS, .as.fitness = {.role = 0, .fit = false}});
+	    (struct event){.kind = EVENT_FITNESS, .as.fitness = {.role = 0, .effect = BARS}});
 	pause_alpha(c, 30000);
 	ck_assert(instant_before(c->members[ALPHA].now, member_lease_end(&c->members[ALPHA], 0)));
 	cluster_run(c, span_ms(250));

@@ -191,20 +191,20 @@ END_TEST
 static const struct {
 	enum copy_state state;
 	uint64_t position;
-	enum unfit unfit;
+	enum condition_effect effect;
 	uint64_t successor;
 	bool disk_fails, holds_back;
 } rivals[] = {
-    {COPY_REPLICA, POSITION, UNFIT_NOT, 0, false, false},
-    {COPY_REPLICA, POSITION + 1, UNFIT_NOT, 0, false, true},
-    {COPY_STOPPED, POSITION + 1, UNFIT_STALE, 0, false, true},
-    {COPY_PRIMARY, POSITION, UNFIT_STALE, 0, false, true},
-    {COPY_UNKNOWN, 0, UNFIT_STALE, 0, false, true},
-    {COPY_BROKEN, POSITION + 1, UNFIT_STALE, 0, false, false},
-    {COPY_REPLICA, POSITION + 1, UNFIT_RESOURCE, MEMBER_ID, false, false},
-    {COPY_REPLICA, POSITION + 1, UNFIT_NOT, 0, true, false},
-    {COPY_REPLICA, POSITION + 1, UNFIT_PAUSED, 0, false, false},
-    {COPY_REPLICA, POSITION + 1, UNFIT_PAUSED, MEMBER_ID, false, true},
+    {COPY_REPLICA, POSITION, ALLOWS, 0, false, false},
+    {COPY_REPLICA, POSITION + 1, ALLOWS, 0, false, true},
+    {COPY_STOPPED, POSITION + 1, BARS_UNTIL_SYNC, 0, false, true},
+    {COPY_PRIMARY, POSITION, BARS_UNTIL_SYNC, 0, false, true},
+    {COPY_UNKNOWN, 0, BARS_UNTIL_SYNC, 0, false, true},
+    {COPY_BROKEN, POSITION + 1, BARS_UNTIL_SYNC, 0, false, false},
+    {COPY_REPLICA, POSITION + 1, BARS, MEMBER_ID, false, false},
+    {COPY_REPLICA, POSITION + 1, ALLOWS, 0, true, false},
+    {COPY_REPLICA, POSITION + 1, BARS_PAUSED, 0, false, false},
+    {COPY_REPLICA, POSITION + 1, BARS_PAUSED, MEMBER_ID, false, true},
 };
 
 START_TEST(an_asynchronous_copy_waits_for_one_that_is_ahead_and_can_take_over)
@@ -213,7 +213,7 @@ START_TEST(an_asynchronous_copy_waits_for_one_that_is_ahead_and_can_take_over)
 	struct role_report *report = replicated_report(s, B);
 	report->copy.state = rivals[_i].state;
 	report->copy.position = rivals[_i].position;
-	report->unfit = rivals[_i].unfit;
+	report->effect = rivals[_i].effect;
 	report->successor = rivals[_i].successor;
 	s->m.peers[B].readiness.disk_fails = rivals[_i].disk_fails;
 	ck_assert(!copy_may_be_behind(&s->m, CLAIM_ROLE, s->now));

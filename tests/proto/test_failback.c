@@ -24,9 +24,10 @@ START_TEST(failback_waits_for_the_time_of_day)
 	cluster_run(c, span_ms(6000));
 	cluster_step(
 	    c, ALPHA,
-	    (struct event){.kind = EVENT_FITNESS, .as.fitness = {.role = 0, .fit = false}});
-	cluster_step(c, ALPHA,
-	             (struct event){.kind = EVENT_FITNESS, .as.fitness = {.role = 0, .fit = true}});
+	    (struct event){.kind = EVENT_FITNESS, .as.fitness = {.role = 0, .effect = BARS}});
+	cluster_step(
+	    c, ALPHA,
+	    (struct event){.kind = EVENT_FITNESS, .as.fitness = {.role = 0, .effect = ALLOWS}});
 	static const uint16_t closed[] = {4 * 60 + 30, 21 * 60 + 59};
 	for (unsigned i = 0; i < sizeof closed / sizeof *closed; i++) {
 		c->minute = closed[i];
@@ -50,9 +51,10 @@ START_TEST(failback_waits_for_its_time)
 	cluster_run(c, span_ms(6000));
 	cluster_step(
 	    c, ALPHA,
-	    (struct event){.kind = EVENT_FITNESS, .as.fitness = {.role = 0, .fit = false}});
-	cluster_step(c, ALPHA,
-	             (struct event){.kind = EVENT_FITNESS, .as.fitness = {.role = 0, .fit = true}});
+	    (struct event){.kind = EVENT_FITNESS, .as.fitness = {.role = 0, .effect = BARS}});
+	cluster_step(
+	    c, ALPHA,
+	    (struct event){.kind = EVENT_FITNESS, .as.fitness = {.role = 0, .effect = ALLOWS}});
 	cluster_run(c, span_ms(9000));
 	ck_assert_uint_eq(cluster_owner(c), BETA);
 	cluster_run(c, span_ms(2000));

@@ -149,7 +149,7 @@ START_TEST(a_node_that_may_not_run_the_role_switches_nobody_off)
 	struct cluster *c = settled(false);
 	cluster_step(
 	    c, BETA,
-	    (struct event){.kind = EVENT_FITNESS, .as.fitness = {.role = 0, .fit = false}});
+	    (struct event){.kind = EVENT_FITNESS, .as.fitness = {.role = 0, .effect = BARS}});
 	pause_machine(c, ALPHA);
 	cluster_run(c, span_ms(60000));
 	ck_assert_uint_eq(c->fence.count, 0);

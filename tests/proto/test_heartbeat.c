@@ -213,7 +213,7 @@ START_TEST(an_answer_is_to_one_request_of_somebody)
 	page.answers[1].verdict = (enum verdict)VERDICTS;
 	refused(&page, "answer 1 has the unknown result code");
 	page = page_crowded();
-	page.answers[1].detail = UNFIT_REASONS;
+	page.answers[1].detail = CONDITION_EFFECTS;
 	refused(&page, "answer 1 has the unknown reason");
 }
 END_TEST
@@ -258,9 +258,9 @@ START_TEST(a_role_report_contradicting_itself_is_refused)
 	page.roles[0].placed = false;
 	refused(&page, "role entry 0 has a probe penalty, but the sender is not one of");
 	page.roles[0].penalty = 0;
-	page.roles[0].readiness = READINESS_DISK;
+	page.roles[0].no_takeover = CONDITION_DISK;
 	refused(&page, "role entry 0 says that the sender is not ready, but it is not one of");
-	page.roles[0].readiness = READY;
+	page.roles[0].no_takeover = CONDITION_NONE;
 	believed(&page);
 	page.roles[0].holder = 0;
 	refused(&page, "role entry 0 has a vote that is granted to no member");
@@ -278,7 +278,7 @@ START_TEST(a_role_report_with_a_value_nobody_knows_is_refused)
 	page.roles[0].claim = (enum claim_state)CLAIM_STATES;
 	refused(&page, "role entry 0 has the unknown claim");
 	page = page_with_role();
-	page.roles[0].unfit = (enum unfit)UNFIT_REASONS;
+	page.roles[0].effect = (enum condition_effect)CONDITION_EFFECTS;
 	refused(&page, "role entry 0 has the unknown reason");
 	page = page_with_role();
 	page.roles[0].phase = (enum role_phase)ROLE_PHASES;
@@ -315,7 +315,7 @@ static const char *claim_of(int value)
 }
 static const char *unfit_of(int value)
 {
-	return unfit_word((enum unfit)value);
+	return condition_word((enum condition_code)value);
 }
 static const char *phase_of(int value)
 {
@@ -340,8 +340,8 @@ START_TEST(every_value_has_a_word_of_its_own)
 		int count;
 		const char *(*word)(int value);
 	} rows[] = {
-	    {CLAIM_STATES, claim_of}, {UNFIT_REASONS, unfit_of},   {ROLE_PHASES, phase_of},
-	    {2, wanted_of},           {REQUEST_KINDS, request_of}, {VERDICTS, verdict_of},
+	    {CLAIM_STATES, claim_of}, {CONDITION_EFFECTS, unfit_of}, {ROLE_PHASES, phase_of},
+	    {2, wanted_of},           {REQUEST_KINDS, request_of},   {VERDICTS, verdict_of},
 	};
 	for (size_t row = 0; row < sizeof rows / sizeof rows[0]; row++) {
 		for (int a = 0; a < rows[row].count; a++) {
@@ -435,7 +435,7 @@ START_TEST(a_field_that_does_not_apply_is_not_checked)
 	struct heartbeat page = page_crowded();
 
 	page.answers[0].verdict = VERDICT_BUSY;
-	page.answers[0].detail = UNFIT_REASONS;
+	page.answers[0].detail = CONDITION_EFFECTS;
 	page.has_clock = false;
 	page.clock = INSTANT_PAST;
 	believed(&page);

@@ -277,7 +277,7 @@ static struct cluster *with_two_roles(void)
 	/* The fixture knows the resources of one role only. */
 	cluster_step(
 	    c, THIRD,
-	    (struct event){.kind = EVENT_FITNESS, .as.fitness = {.role = 1, .fit = false}});
+	    (struct event){.kind = EVENT_FITNESS, .as.fitness = {.role = 1, .effect = BARS}});
 	cluster_run(c, span_ms(6000));
 	ck_assert_uint_eq(cluster_owner(c), ALPHA);
 	return c;

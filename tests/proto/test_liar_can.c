@@ -118,7 +118,7 @@ static void give_it_up(struct cluster *c, struct heartbeat *page)
 {
 	vote_for_nobody(c, page);
 	page->roles[0].claim = CLAIM_NONE;
-	page->roles[0].unfit = UNFIT_PAUSED;
+	page->roles[0].effect = BARS_PAUSED;
 }
 
 START_TEST(a_role_given_up_in_the_name_of_its_owner_has_two_until_the_lease_ends)

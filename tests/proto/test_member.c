@@ -324,10 +324,11 @@ START_TEST(an_unfit_node_gives_the_role_away)
 	struct cluster *c = cluster_settled(false);
 	cluster_step(
 	    c, ALPHA,
-	    (struct event){.kind = EVENT_FITNESS, .as.fitness = {.role = 0, .fit = false}});
+	    (struct event){.kind = EVENT_FITNESS, .as.fitness = {.role = 0, .effect = BARS}});
 	ck_assert_uint_eq(cluster_owner(c), BETA);
-	cluster_step(c, ALPHA,
-	             (struct event){.kind = EVENT_FITNESS, .as.fitness = {.role = 0, .fit = true}});
+	cluster_step(
+	    c, ALPHA,
+	    (struct event){.kind = EVENT_FITNESS, .as.fitness = {.role = 0, .effect = ALLOWS}});
 	cluster_run(c, span_ms(10000));
 	ck_assert_uint_eq(cluster_owner(c), BETA); /* no failback unless asked */
 	cluster_free(c);

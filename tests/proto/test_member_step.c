@@ -241,10 +241,10 @@ END_TEST
 START_TEST(what_the_host_reports_is_kept_with_its_reason)
 {
 	struct solo *s = running();
-	happen(s, (struct event){.kind = EVENT_FITNESS, .as.fitness.follows = true});
-	ck_assert_int_eq(fitness_of(&s->m, 0, s->now), UNFIT_FOLLOW);
-	happen(s, (struct event){.kind = EVENT_FITNESS, .as.fitness.yields = true});
-	ck_assert_int_eq(fitness_of(&s->m, 0, s->now), UNFIT_YIELDS);
+	happen(s, (struct event){.kind = EVENT_FITNESS, .as.fitness.effect = BARS_AS_FOLLOWER});
+	ck_assert_int_eq(fitness_effect(&s->m, 0, s->now), BARS_AS_FOLLOWER);
+	happen(s, (struct event){.kind = EVENT_FITNESS, .as.fitness.effect = YIELDS});
+	ck_assert_int_eq(fitness_effect(&s->m, 0, s->now), YIELDS);
 	happen(s, (struct event){.kind = EVENT_STRAY, .as.is_stray = true});
 	ck_assert(s->m.stray);
 	free(s);
@@ -269,11 +269,13 @@ START_TEST(only_the_arrival_of_a_followed_system_ends_the_wait_after_a_failure)
 		s->setup.roles[0].follows = follows;
 		s->m.roles[0].failures = 70;
 		s->m.roles[0].retry_at = instant_plus(s->now, span_ms(300000));
-		happen(s, (struct event){.kind = EVENT_FITNESS, .as.fitness.fit = true});
-		happen(s, (struct event){.kind = EVENT_FITNESS, .as.fitness.follows = follows});
+		happen(s, (struct event){.kind = EVENT_FITNESS, .as.fitness.effect = ALLOWS});
+		happen(s, (struct event){.kind = EVENT_FITNESS,
+		                         .as.fitness.effect = follows ? BARS_AS_FOLLOWER : BARS});
 		ck_assert_uint_eq(s->m.roles[0].failures, 70);
-		happen(s, (struct event){.kind = EVENT_FITNESS, .as.fitness.fit = true});
-		ck_assert_int_eq(fitness_of(&s->m, 0, s->now), follows ? UNFIT_NOT : UNFIT_FAILED);
+		happen(s, (struct event){.kind = EVENT_FITNESS, .as.fitness.effect = ALLOWS});
+		ck_assert_int_eq(fitness_effect(&s->m, 0, s->now),
+		                 follows ? ALLOWS : BARS_UNTIL_RETRY);
 		ck_assert_uint_eq(s->m.roles[0].failures, follows ? 0 : 70);
 		free(s);
 	}

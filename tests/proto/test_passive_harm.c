@@ -174,7 +174,9 @@ END_TEST
 
 static void set_fit(struct cluster *c, uint8_t member, bool fit)
 {
-	cluster_step(c, member, (struct event){.kind = EVENT_FITNESS, .as.fitness = {.fit = fit}});
+	cluster_step(
+	    c, member,
+	    (struct event){.kind = EVENT_FITNESS, .as.fitness = {.effect = fit ? ALLOWS : BARS}});
 }
 
 /* gamma may run the role, but has no vote, and is not heard by the others. */

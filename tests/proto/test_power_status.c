@@ -156,7 +156,8 @@ START_TEST(for_its_readiness_a_node_tests_if_it_may_have_to_fence)
 		s->m.paused = row->has_no_next;
 		s->m.peers[E].status.failures = row->has_failed;
 		if (row->next_cannot)
-			solo_hear_role(s, B, r, (struct role_report){.readiness = READINESS_FENCE});
+			solo_hear_role(s, B, r,
+			               (struct role_report){.no_takeover = CONDITION_FENCE});
 		solo_wait(s, row->after_ms);
 		solo_hear(s, "E");
 		ck_assert_msg(asks(s) == row->asks, "row %u", i);

@@ -23,7 +23,7 @@ static void fail_writes(struct cluster *c, uint8_t member, bool disk, bool witne
 }
 
 /* On alpha and on beta, about beta. */
-static void expect(const struct cluster *c, uint16_t down, enum readiness expected)
+static void expect(const struct cluster *c, uint16_t down, enum condition_code expected)
 {
 	for (uint8_t i = ALPHA; i <= BETA; i++)
 		ck_assert_int_eq(readiness_to_acquire(&c->members[i], 0, BETA, ALPHA, down, c->now),
@@ -40,16 +40,17 @@ static uint8_t owner_without(struct cluster *c, uint8_t member)
 START_TEST(a_node_needs_a_majority_of_the_voters_that_are_left)
 {
 	struct cluster *c = cluster_settled(false);
-	expect(c, 0, READY);
-	expect(c, 1 << ALPHA, READY);
-	expect(c, 1 << ALPHA | 1 << THIRD, READINESS_QUORUM);
-	expect(c, 1 << BETA, READINESS_UNHEARD);
-	ck_assert_int_eq(readiness_to_keep(&c->members[THIRD], 0, ALPHA, 1 << BETA, c->now), READY);
+	expect(c, 0, CONDITION_NONE);
+	expect(c, 1 << ALPHA, CONDITION_NONE);
+	expect(c, 1 << ALPHA | 1 << THIRD, CONDITION_QUORUM);
+	expect(c, 1 << BETA, CONDITION_UNHEARD);
+	ck_assert_int_eq(readiness_to_keep(&c->members[THIRD], 0, ALPHA, 1 << BETA, c->now),
+	                 CONDITION_NONE);
 	ck_assert_uint_eq(owner_without(c, THIRD), ALPHA);
-	expect(c, 0, READY);
-	expect(c, 1 << ALPHA, READINESS_QUORUM);
+	expect(c, 0, CONDITION_NONE);
+	expect(c, 1 << ALPHA, CONDITION_QUORUM);
 	ck_assert_int_eq(readiness_to_keep(&c->members[BETA], 0, ALPHA, 1 << BETA, c->now),
-	                 READINESS_QUORUM);
+	                 CONDITION_QUORUM);
 	cluster_free(c);
 }
 END_TEST
@@ -58,8 +59,8 @@ START_TEST(a_full_disk_that_has_all_that_is_needed_prevents_a_move_but_no_takeov
 {
 	struct cluster *c = cluster_settled(false);
 	fail_writes(c, BETA, true, false);
-	expect(c, 0, READINESS_DISK);
-	expect(c, 1 << ALPHA, READY);
+	expect(c, 0, CONDITION_DISK);
+	expect(c, 1 << ALPHA, CONDITION_NONE);
 	ck_assert_uint_eq(owner_without(c, ALPHA), BETA);
 	cluster_free(c);
 }
@@ -74,8 +75,9 @@ START_TEST(a_full_disk_that_has_missed_a_command_prevents_both)
 	cluster_request(c, ALPHA, REQUEST_START, NO_MEMBER);
 	cluster_run(c, SETTLE);
 	ck_assert_uint_eq(cluster_owner(c), ALPHA);
-	expect(c, 1 << ALPHA, READINESS_DISK);
-	ck_assert_int_eq(rank_standing(&c->members[THIRD], 0, BETA, c->now).unfit, UNFIT_DISK);
+	expect(c, 1 << ALPHA, CONDITION_DISK);
+	ck_assert_int_eq(rank_standing(&c->members[THIRD], 0, BETA, c->now).condition,
+	                 CONDITION_DISK);
 	ck_assert_uint_eq(owner_without(c, ALPHA), NO_MEMBER);
 	cluster_free(c);
 }
@@ -85,14 +87,14 @@ START_TEST(a_witness_that_a_node_cannot_write_to_is_no_vote_for_that_node)
 {
 	struct cluster *c = cluster_new_with_votes();
 	cluster_run(c, SETTLE);
-	expect(c, 1 << ALPHA, READY);
+	expect(c, 1 << ALPHA, CONDITION_NONE);
 	fail_writes(c, ALPHA, false, true);
-	expect(c, 1 << ALPHA, READY);
+	expect(c, 1 << ALPHA, CONDITION_NONE);
 	ck_assert_int_eq(readiness_to_keep(&c->members[BETA], 0, ALPHA, 1 << BETA, c->now),
-	                 READINESS_WITNESS);
+	                 CONDITION_WITNESS);
 	fail_writes(c, BETA, false, true);
-	expect(c, 0, READY);
-	expect(c, 1 << ALPHA, READINESS_WITNESS);
+	expect(c, 0, CONDITION_NONE);
+	expect(c, 1 << ALPHA, CONDITION_WITNESS);
 	cluster_free(c);
 }
 END_TEST

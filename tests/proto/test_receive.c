@@ -108,12 +108,12 @@ END_TEST
 START_TEST(an_owner_counts_as_lost_if_the_role_could_not_run_there)
 {
 	static const struct row {
-		enum unfit unfit;
+		enum condition_effect effect;
 		bool is_lost;
 	} rows[] = {
-	    {UNFIT_FAILED, true},   {UNFIT_RESOURCE, true}, {UNFIT_FOLLOW, true},
-	    {UNFIT_YIELDS, true},   {UNFIT_NOT, false},     {UNFIT_PAUSED, false},
-	    {UNFIT_LEAVING, false},
+	    {BARS_UNTIL_RETRY, true}, {BARS, true},    {BARS_AS_FOLLOWER, true},
+	    {YIELDS, true},           {ALLOWS, false}, {BARS_PAUSED, false},
+	    {BARS_LEAVING, false},
 	};
 	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
 		const struct row *row = &rows[i];
@@ -121,7 +121,7 @@ START_TEST(an_owner_counts_as_lost_if_the_role_could_not_run_there)
 		role_set_owner(&s->m.roles[0], MEMBER_ID + B, 5);
 		report(s, 1,
 		       (struct role_report){
-			   .is_candidate = true, .claim_epoch = 5, .unfit = row->unfit});
+			   .is_candidate = true, .claim_epoch = 5, .effect = row->effect});
 		ck_assert_msg((s->m.roles[0].lost_epoch == 5) == row->is_lost, "row %u", i);
 		free(s);
 	}

@@ -71,7 +71,7 @@ START_TEST(so_is_the_only_node_that_can_run_the_role)
 	struct cluster *c = cluster_settled(false);
 	cluster_step(
 	    c, BETA,
-	    (struct event){.kind = EVENT_FITNESS, .as.fitness = {.role = 0, .fit = false}});
+	    (struct event){.kind = EVENT_FITNESS, .as.fitness = {.role = 0, .effect = BARS}});
 	return_with_a_leap(c, ALPHA);
 	cluster_run(c, span_ms(PROMISE_MS + HEARTBEAT_MS - ALONE_MS));
 	ck_assert_uint_eq(cluster_owner(c), ALPHA);

@@ -52,17 +52,20 @@ START_TEST(the_maintenance_of_a_resource_arrives_with_its_time_or_its_reason_or_
 }
 END_TEST
 
-START_TEST(a_report_without_faults_differs_from_no_report)
+START_TEST(an_ended_condition_differs_from_no_report)
 {
 	struct heartbeat page = page_plain();
 
-	ck_assert(!sent(&page).faults.is_present);
-	page.faults.is_present = true;
-	ck_assert(sent(&page).faults.is_present);
-	page.faults = (struct fault_report){true, 1, 2, "a\nb"};
+	ck_assert_uint_eq(sent(&page).condition_count, 0);
+	page.conditions[page.condition_count++] =
+	    (struct condition_report){3, condition_make(CONDITION_GATE, "")};
+	page.conditions[page.condition_count++].condition = condition_make(CONDITION_RISK, "a\nb");
 	page = sent(&page);
-	ck_assert(page.faults.problems == 1 && page.faults.risks == 2);
-	ck_assert_str_eq(page.faults.text, "a?b");
+	ck_assert_uint_eq(page.condition_count, 2);
+	ck_assert(page.conditions[0].role == 3 &&
+	          page.conditions[0].condition.code == CONDITION_GATE &&
+	          page.conditions[0].condition.effect == BARS);
+	ck_assert_str_eq(page.conditions[1].condition.text, "a?b");
 }
 END_TEST
 
@@ -131,7 +134,7 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_text_is_cut_to_its_room_and_what_follows_is_still_read,
 	    the_maintenance_of_a_resource_arrives_with_its_time_or_its_reason_or_both,
-	    a_report_without_faults_differs_from_no_report,
+	    an_ended_condition_differs_from_no_report,
 	    a_host_without_a_possible_clock_is_ignored,
 	    an_entry_in_the_next_state_of_a_later_version_is_skipped,
 	    more_entries_than_a_page_holds_are_skipped,

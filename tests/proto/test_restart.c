@@ -156,7 +156,8 @@ START_TEST(a_new_daemon_still_waits_for_the_failover_limit)
 	c->setups[THIRD].roles[0].failover_window = span_ms(60000);
 	for (uint8_t owner = ALPHA; owner <= BETA; owner++) {
 		ck_assert_uint_eq(cluster_owner(c), owner);
-		cluster_step(c, owner, (struct event){.kind = EVENT_FITNESS});
+		cluster_step(c, owner,
+		             (struct event){.kind = EVENT_FITNESS, .as.fitness.effect = BARS});
 		cluster_run(c, span_ms(5000));
 	}
 	(void)member_durable(&c->members[THIRD], &disk);

@@ -82,7 +82,7 @@ START_TEST(a_node_apart_leaves_the_role_to_one_that_can_take_it)
 
 	ck_assert(version_yields(APART, &view, SELF));
 	ck_assert(!version_yields(APART, &view, OTHER));
-	view.candidates[OTHER].unfit = UNFIT_PAUSED;
+	view.candidates[OTHER].effect = BARS_PAUSED;
 	ck_assert(!version_yields(APART, &view, SELF));
 	/* To an owner in any case, as long as it is heard. */
 	view.owner = OTHER;

@@ -35,7 +35,9 @@ UNTRUSTED = ("proto/policy/", "proto/explain/", "proto/record/")
 COMMANDS = ("tools/",)
 DAEMON_MAIN = "daemon/main/main.c"
 ROOT_HEADER = "daemon/worker/root.h"
-MAY_INCLUDE_ROOT = {f"daemon/worker/{name}.c" for name in ("worker", "wiring", "events", "effects")}
+MAY_INCLUDE_ROOT = {
+    f"daemon/worker/{name}.c" for name in ("worker", "wiring", "events", "effects", "conditions")
+}
 
 
 def objects(root, build):

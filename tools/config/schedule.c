@@ -11,9 +11,9 @@
 #include "tools/client/document.h"
 #include "tools/client/turns.h"
 
-static bool reports(const struct status_role_node *report, enum unfit unfit)
+static bool reports(const struct status_role_node *report, enum condition_code code)
 {
-	return strcmp(report->reason, unfit_word(unfit)) == 0;
+	return strcmp(report->reason, condition_word(code)) == 0;
 }
 
 /* Returns what keeps the role off the node under any configuration, or NULL. */
@@ -23,15 +23,15 @@ static const char *obstacle_of(const struct status_member *member,
 	if (!turns_is_up(member))
 		return text_or(member->state_text, "?");
 	if (member->paused)
-		return unfit_word(UNFIT_PAUSED);
-	return reports(report, UNFIT_DISK) ? unfit_word(UNFIT_DISK) : NULL;
+		return condition_word(CONDITION_PAUSED);
+	return reports(report, CONDITION_DISK) ? condition_word(CONDITION_DISK) : NULL;
 }
 
 /* Returns why the node cannot run the role now, or NULL if it can or if the new file affects the
  * reason. */
 static const char *doubt_of(const struct status_role_node *report)
 {
-	if (reports(report, UNFIT_CONSTRAINT) || reports(report, UNFIT_UNLISTED) ||
+	if (reports(report, CONDITION_CONSTRAINT) || reports(report, CONDITION_UNLISTED) ||
 	    strcmp(report->reason, "not-heard-of") == 0 ||
 	    strcmp(report->reason, "config-mismatch") == 0)
 		return NULL;

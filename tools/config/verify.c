@@ -638,7 +638,7 @@ static void add_role(struct verification *verification, const cJSON *seen, bool 
 		node->had_replica =
 		    json_equals(copy_on(seen, node->name), "driver_state", "replica");
 		node->was_connected = report_is_connected(copy_on(seen, node->name));
-		node->was_broken = json_equals(report, "reason", unfit_word(UNFIT_RESOURCE)) ||
+		node->was_broken = json_equals(report, "reason", "resource-unfit") ||
 		                   report_instance(status, role->name, "failed") != NULL;
 	}
 	role->restarts = report_restarts(status_of(verification, role->owner), role->name, &worst);

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "proto/base/bytes.h"
+#include "proto/base/count.h"
 #include "proto/explain/decision.h"
 
 /* --- chunks. The head is 8 bytes of magic, 4 of length, 4 that flag an image, and an 8-byte
@@ -163,21 +164,19 @@ static void pack_resources(struct codec *codec, struct entry_history *history, s
 
 static void pack_fitness(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
-	enum { UNFIT, FIT, FOLLOWS, YIELDS, CHECKING };
+	static const enum condition_effect effects[] = {
+	    BARS,           ALLOWS,       BARS_AS_FOLLOWER, YIELDS,           BARS_BRIEFLY,
+	    BARS_UNLISTED,  BARS_LEAVING, BARS_PAUSED,      BARS_UNTIL_RETRY, BARS_BY_PLACEMENT,
+	    BARS_UNTIL_SYNC};
 	struct event *event = &entry->event;
-	uint64_t word = event->as.fitness.fit           ? FIT
-	                : event->as.fitness.follows     ? FOLLOWS
-	                : event->as.fitness.yields      ? YIELDS
-	                : event->as.fitness.is_checking ? CHECKING
-	                                                : UNFIT;
+	uint64_t word = COUNT_OF(effects) - 1;
 
 	(void)history;
+	while (word > 0 && effects[word] != event->as.fitness.effect)
+		word--;
 	pack_role(codec, &event->as.fitness.role);
 	varint_u64(codec, &word);
-	event->as.fitness.fit = word == FIT;
-	event->as.fitness.follows = word == FOLLOWS;
-	event->as.fitness.yields = word == YIELDS;
-	event->as.fitness.is_checking = word == CHECKING;
+	event->as.fitness.effect = word < COUNT_OF(effects) ? effects[word] : BARS;
 }
 
 static void pack_stray(struct codec *codec, struct entry_history *history, struct entry *entry)

@@ -17,7 +17,6 @@
 #include "daemon/platform/service_check.h"
 #include "daemon/readiness/match/scanner.h"
 #include "daemon/readiness/match/sentence.h"
-#include "proto/wire/wire.h"
 
 enum { BINDING_WHY_BYTES = 160 };
 
@@ -32,19 +31,14 @@ struct matcher {
 	struct instant opened_at;
 	struct span pause; /* the interval between rounds, usually a heartbeat */
 
-	uint8_t next; /* the item to send next */
-	/* why this host cannot own each role; "" if it can */
-	char why[ROLES_MAX][BINDING_WHY_BYTES];
-	uint64_t outranked; /* the roles for which this host is not even the last resort */
 	uint8_t count;
 	struct match_item items[]; /* one for each match of the configuration */
 };
 
-/* --- the exchange. A report is sent at once when it changes, and once a second, so that a lost
- * page does no harm; one that is not repeated is forgotten. */
+/* --- the reports */
 
-static const struct span REPEAT = {1000000000LL};
-static const struct span STALE = {10 * 1000000000LL};
+/* A report is made again this often, because a recipient may have changed its key. */
+constexpr struct span REMAKE = {1'000'000'000};
 /* A new worker hears a running member within this many heartbeats, even if two are lost. */
 enum { HEARING_HEARTBEATS = 4 };
 
@@ -97,17 +91,16 @@ static void make_report(struct matcher *matcher, struct match_item *item, struct
 	const uint16_t days = match_days_until(item->content.ends_ms);
 	const bool is_read = item->content.state == MATCH_READ;
 
-	/* Each repetition rebuilds the report, too: a recipient may have changed its key. */
 	if (!item->is_ours || !item->is_known ||
 	    (!item->is_changed && item->report.days == days &&
-	     instant_since(now, item->sent_at).ns < REPEAT.ns &&
+	     instant_since(now, item->made_at).ns < REMAKE.ns &&
 	     (!is_read || item->recipients == heard_nodes(matcher, item, now))))
 		return;
 	item->report =
 	    (struct match_report){.match = item->id, .state = item->content.state, .days = days};
 	item->recipients = is_read ? add_digests(matcher, item, &item->report, now) : 0;
 	item->is_changed = false;
-	item->sent_at = INSTANT_PAST;
+	item->made_at = now;
 }
 
 /* A report has no digest for a node that this host does not hear, and a missing digest counts as
@@ -124,64 +117,24 @@ static bool is_premature(const struct matcher *matcher, const struct match_item 
 	           span_times(setup->timing.heartbeat, HEARING_HEARTBEATS).ns;
 }
 
-/* Adds the item's report to the page if it is due. Returns false if it is due and does not fit. */
-static bool add_report(const struct matcher *matcher, struct match_item *item,
-                       struct heartbeat *page, struct instant now)
+void matcher_wake(struct matcher *matcher)
 {
-	if (!item->is_ours || !item->is_known || instant_since(now, item->sent_at).ns < REPEAT.ns ||
-	    is_premature(matcher, item, now))
-		return true;
-	if (page->match_count == MATCHES_PER_PAGE)
-		return false;
-	page->matches[page->match_count++] = item->report;
-	if (wire_bytes(page) > WIRE_BODY_BYTES) {
-		page->match_count--;
-		return false;
-	}
-	item->sent_at = now;
-	return true;
-}
-
-static bool has_changed(const struct match_heard *heard, const struct match_report *report)
-{
-	const struct match_report *known = &heard->report;
-
-	return heard->at.ns == INSTANT_PAST.ns || known->state != report->state ||
-	       known->days != report->days || known->digest_count != report->digest_count ||
-	       memcmp(known->digests, report->digests,
-	              report->digest_count * sizeof report->digests[0]) != 0;
-}
-
-void matcher_receive(struct matcher *matcher, const struct heartbeat *page, uint8_t member,
-                     struct instant now)
-{
-	for (uint8_t i = 0; matcher != NULL && i < page->match_count; i++) {
-		const struct match_report *report = &page->matches[i];
-
-		for (uint8_t j = 0; j < matcher->count; j++) {
-			struct match_heard *heard = &matcher->items[j].heard[member];
-
-			if (matcher->items[j].id != report->match)
-				continue;
-			if (has_changed(heard, report))
-				timer_set(matcher->judges, (struct span){0});
-			*heard = (struct match_heard){.at = now, .report = *report};
-		}
-	}
+	if (matcher != nullptr)
+		timer_set(matcher->judges, (struct span){});
 }
 
 const struct match_report *matcher_report(const struct matcher *matcher, uint8_t match,
                                           uint8_t member, struct instant now)
 {
 	const struct match_item *item = &matcher->items[match];
-	const struct match_heard *heard = &item->heard[member];
 
 	assert(match < matcher->count);
 	if (member == matcher->settings.config->setup.self)
 		return item->is_known && item->report.match != 0 ? &item->report : NULL;
-	return heard->at.ns != INSTANT_PAST.ns && instant_since(now, heard->at).ns < STALE.ns
-	           ? &heard->report
-	           : NULL;
+	const struct posting_heard *heard = bulletin_find(
+	    matcher->settings.bulletin, member, (struct topic){POSTING_MATCH, 0, item->id}, now);
+
+	return heard != nullptr ? &heard->posting.as.match : nullptr;
 }
 
 /* --- the comparison */
@@ -219,10 +172,10 @@ static bool is_fit(const struct matcher *matcher, const struct candidate_view *c
                    const struct role_view *view, struct instant now)
 {
 	const bool is_starting =
-	    unfit_is_transient(candidate->unfit) &&
+	    candidate->effect == BARS_BRIEFLY &&
 	    instant_since(now, matcher->opened_at).ns < patience_of(matcher).ns;
 
-	return candidate->member == view->owner || candidate->unfit == UNFIT_YIELDS || is_starting
+	return candidate->member == view->owner || candidate->effect == YIELDS || is_starting
 	           ? candidate->reachable
 	           : candidate_is_ready(candidate);
 }
@@ -417,19 +370,15 @@ static bool is_outranked(const struct match_item *item, struct census census)
 	return match_yields(&then, census.nodes, census.count, census.self);
 }
 
-static void report_fitness(struct matcher *matcher, char why[ROLES_MAX][BINDING_WHY_BYTES],
-                           uint64_t outranked)
+static void raise_conditions(const struct matcher *matcher, char why[ROLES_MAX][BINDING_WHY_BYTES],
+                             uint64_t outranked)
 {
-	const uint64_t changed = outranked ^ matcher->outranked;
-
-	matcher->outranked = outranked;
 	for (uint8_t r = 0; r < matcher->settings.config->setup.role_count; r++) {
-		if (strcmp(why[r], matcher->why[r]) == 0 && (changed >> r & 1) == 0)
-			continue;
-		memcpy(matcher->why[r], why[r], sizeof matcher->why[r]);
-		matcher->settings.fitness(matcher->settings.context, r,
-		                          why[r][0] == '\0' ? NULL : why[r],
-		                          (outranked >> r & 1) == 0);
+		struct condition condition = condition_make(CONDITION_MATCH, why[r]);
+
+		if ((outranked >> r & 1) != 0)
+			condition.effect = BARS;
+		matcher->settings.raise(matcher->settings.context, r, &condition);
 	}
 }
 
@@ -474,7 +423,7 @@ static void judge(struct matcher *matcher, struct instant now)
 		if (is_outranked(item, census))
 			outranked |= (uint64_t)1 << item->match->role;
 	}
-	report_fitness(matcher, why, outranked);
+	raise_conditions(matcher, why, outranked);
 }
 
 /* --- what this host has. The scanner's results are collected with each heartbeat; commands run one
@@ -692,10 +641,7 @@ static bool open_item(struct matcher *matcher, uint8_t index)
 	item->id = name_id(item->match->name);
 	item->is_ours = setup_role_lists(role, config->setup.self) &&
 	                (!match_is_of_windows(item->match) || platform_has_registry());
-	item->sent_at = INSTANT_PAST;
 	item->certificate.file.state = MATCH_MISSING;
-	for (uint8_t i = 0; i < MEMBERS_MAX; i++)
-		item->heard[i].at = INSTANT_PAST;
 	item->command = poller_open(matcher->settings.loop, &polled);
 	item->certificate.reader = poller_open(matcher->settings.loop, &polled);
 	if (item->command == nullptr || item->certificate.reader == nullptr)
@@ -781,18 +727,18 @@ const struct match_item *matcher_item(const struct matcher *matcher, uint8_t mat
 	return &matcher->items[match];
 }
 
-void matcher_fill_page(struct matcher *matcher, struct heartbeat *page, struct instant now)
+void matcher_post(struct matcher *matcher, struct instant now)
 {
-	/* A page that reports fencing carries nothing else. */
-	if (matcher == NULL || page->fenced_count > 0)
+	if (matcher == nullptr)
 		return;
 	scanner_take(matcher->scanner, matcher, take_scanned);
 	for (uint8_t i = 0; i < matcher->count; i++) {
-		const uint8_t turn = matcher->next;
+		struct match_item *item = &matcher->items[i];
 
-		make_report(matcher, &matcher->items[turn], now);
-		if (!add_report(matcher, &matcher->items[turn], page, now))
-			return;
-		matcher->next = (uint8_t)((turn + 1) % matcher->count);
+		make_report(matcher, item, now);
+		if (item->is_ours && item->is_known && !is_premature(matcher, item, now))
+			bulletin_post(matcher->settings.bulletin,
+			              &(struct posting){POSTING_MATCH, .as.match = item->report},
+			              now);
 	}
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Compares what should be the same on all nodes of a role ([match NAME] in the configuration).
- * Sends digests of what this host has in the spare room of heartbeat pages, and keeps those of the
- * others. Where nodes disagree, log and status report it, and this host does not own the role if
+ * Posts digests of what this host has in the bulletin, and finds those of the others
+ * there. Where nodes disagree, log and status report it, and this host does not own the role if
  * the configuration asks for that. proto/wire/match.h decides which node is wrong.
  */
 #pragma once
@@ -14,6 +14,7 @@
 #include "daemon/child/account.h"
 #include "daemon/io/handover.h"
 #include "daemon/io/log.h"
+#include "daemon/peers/bulletin.h"
 #include "daemon/platform/platform.h"
 #include "daemon/readiness/match/digest.h"
 #include "proto/member.h"
@@ -25,12 +26,7 @@
 enum match_trouble { TROUBLE_ODD, TROUBLE_MISSING, TROUBLE_UNREADABLE, TROUBLE_EXPIRES };
 enum { MATCH_TROUBLES = TROUBLE_EXPIRES + 1, MATCH_SENTENCE_BYTES = 512 };
 
-struct match_heard {
-	struct instant at; /* when the report arrived; INSTANT_PAST if never */
-	struct match_report report;
-};
-
-/* One match: what this host has, what the others reported, and what is wrong. */
+/* One match: what this host has, and what is wrong. */
 struct match_item {
 	struct matcher *matcher;
 	const struct config_match *match;
@@ -52,10 +48,8 @@ struct match_item {
 	} certificate;
 	struct match_report report;
 	uint16_t recipients;    /* members that the report has a digest for */
-	bool is_changed;        /* the report has changed since it was last sent */
-	struct instant sent_at; /* when the report was last sent; INSTANT_PAST if never */
-
-	struct match_heard heard[MEMBERS_MAX];
+	bool is_changed;        /* the content has changed since the report was made */
+	struct instant made_at; /* when the report was made */
 
 	/* The result of the last comparison. Its sets hold indexes into the role's node list. */
 	struct match_verdict verdict;
@@ -73,13 +67,13 @@ struct matcher_settings {
 	const struct config *config; /* all pointers are borrowed until closed */
 	const struct member *member;
 	const struct admission *admission;
+	struct bulletin *bulletin;
 	struct log *log;
 	uv_loop_t *loop;
 	void *context;
-	/* Reports whether this host may own the role; `why` is NULL if it may. `is_last_resort`
-	 * means that it would be allowed to if the nodes that agree with the owner were lost.
-	 * Called from the loop only. */
-	void (*fitness)(void *context, uint8_t role, const char *why, bool is_last_resort);
+	/* Raises or ends CONDITION_MATCH. It yields if this host could own the role once the nodes
+	 * that agree with the owner were lost, and bars otherwise. Called from the loop only. */
+	void (*raise)(void *context, uint8_t role, const struct condition *condition);
 };
 
 struct matcher;
@@ -87,11 +81,10 @@ struct matcher;
 /* *matcher is NULL if there are no matches; the other functions accept that. */
 enum code matcher_open(struct matcher **matcher, const struct matcher_settings *settings,
                        struct error *error);
-/* Takes the match reports from an admitted page sent by `member`. */
-void matcher_receive(struct matcher *matcher, const struct heartbeat *page, uint8_t member,
-                     struct instant now);
-/* Adds the reports that are due to a page, as far as there is room. */
-void matcher_fill_page(struct matcher *matcher, struct heartbeat *page, struct instant now);
+/* Compares again soon. Call it when the match of another node has changed. */
+void matcher_wake(struct matcher *matcher);
+/* Posts the reports of this host. Call it for each heartbeat. */
+void matcher_post(struct matcher *matcher, struct instant now);
 /* Closes the matcher, and kills any running command. */
 void matcher_close(struct matcher *matcher);
 

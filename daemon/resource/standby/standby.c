@@ -300,18 +300,19 @@ static void judge(struct standby *standby)
 	for (uint8_t r = 0; r < settings->config->setup.role_count; r++) {
 		if ((barred >> r & 1) == 0)
 			continue;
-		settings->fitness(settings->context, r, FIT_INSTALLED,
+		settings->fitness(settings->context, r, CONDITION_INSTALLED,
 		                  find_lack(standby, r, false));
 		if ((settings->strays->claims >> r & 1) != 0)
 			continue;
-		/* Set FIT_CHECKING before updating FIT_STANDBY, and clear it afterwards, so that
-		 * the node is never fit for a moment between the two reasons. */
+		/* Raise CONDITION_CHECKING before CONDITION_STANDBY changes, and end it afterwards,
+		 * so that the node is never fit for a moment between the two reasons. */
 		if ((unanswered >> r & 1) != 0)
-			settings->fitness(settings->context, r, FIT_CHECKING,
+			settings->fitness(settings->context, r, CONDITION_CHECKING,
 			                  "a resource's `standby` command has not answered yet");
-		settings->fitness(settings->context, r, FIT_STANDBY, find_lack(standby, r, true));
+		settings->fitness(settings->context, r, CONDITION_STANDBY,
+		                  find_lack(standby, r, true));
 		if ((unanswered >> r & 1) == 0)
-			settings->fitness(settings->context, r, FIT_CHECKING, NULL);
+			settings->fitness(settings->context, r, CONDITION_CHECKING, NULL);
 	}
 }
 

@@ -129,7 +129,8 @@ START_TEST(every_verdict_on_every_command_is_a_sentence)
 	for (int kind = 0; kind < REQUEST_KINDS; kind++) {
 		const struct answer_about about = {
 		    .kind = (enum request_kind)kind, .target = 1, .limit = span_ms(30000)};
-		const struct answer answer = {.verdict = (enum verdict)_i, .detail = UNFIT_PAUSED};
+		const struct answer answer = {.verdict = (enum verdict)_i,
+		                              .detail = CONDITION_PAUSED};
 		char text[ANSWER_TEXT_BYTES] = "";
 
 		verdict_text(&setup, &about, &answer, text);

@@ -39,10 +39,10 @@ struct scene {
 	unsigned gated_news;
 };
 
-static void fitness(void *context, uint8_t role, enum fitness_source source, const char *why)
+static void fitness(void *context, uint8_t role, enum condition_code code, const char *why)
 {
 	struct scene *scene = context;
-	ck_assert_int_eq(source, FIT_GATE);
+	ck_assert_int_eq(code, CONDITION_GATE);
 	scene->told++;
 	(void)snprintf(scene->why[role], sizeof scene->why[role], "%s", why == NULL ? "" : why);
 }

@@ -26,17 +26,18 @@ static const struct config *config_new(void)
 	return config;
 }
 
-static void refuse_nothing(void *context, uint8_t role, enum fitness_source source, const char *why)
+static void refuse_nothing(void *context, uint8_t role, enum condition_code code, const char *why)
 {
 	(void)context;
 	(void)role;
-	(void)source;
+	(void)code;
 	ck_assert_ptr_null(why);
 }
 
 struct scene {
 	struct log *log;
 	struct member member; /* reaches nobody, unless a test says so */
+	struct bulletin bulletin;
 	struct hosts hosts;
 };
 
@@ -48,6 +49,7 @@ static struct scene *scene_new(void)
 	ck_assert_int_eq(log_open(&scene->log, 2, LEVEL_WARNING, &error), CODE_OK);
 	const struct hosts_settings settings = {.config = config_new(),
 	                                        .member = &scene->member,
+	                                        .bulletin = &scene->bulletin,
 	                                        .log = scene->log,
 	                                        .fitness = refuse_nothing};
 	scene->member.setup = &settings.config->setup;
@@ -58,6 +60,7 @@ static struct scene *scene_new(void)
 static void scene_free(struct scene *scene)
 {
 	log_close(scene->log);
+	bulletin_close(&scene->bulletin);
 	free((void *)scene->hosts.settings.config);
 	free(scene);
 }
@@ -66,11 +69,12 @@ static void scene_free(struct scene *scene)
 static void hear(struct scene *scene, uint8_t member, const char *version, int64_t ahead_s)
 {
 	struct heartbeat page = page_plain();
-	hosts_fill_page(&scene->hosts, &page);
+	hosts_post(&scene->bulletin, platform_now());
+	bulletin_fill_page(&scene->bulletin, &page, platform_now());
 	ck_assert_str_eq(page.host.version, failoverd_version);
 	page.host.wall_ms = (uint64_t)((int64_t)page.host.wall_ms + ahead_s * 1000);
 	(void)snprintf(page.host.version, sizeof page.host.version, "%s", version);
-	hosts_receive(&scene->hosts, &page, member, platform_now());
+	(void)bulletin_hear(&scene->bulletin, &page, member, platform_now());
 }
 
 static void compare(struct scene *scene)
@@ -166,7 +170,7 @@ START_TEST(a_wrong_clock_does_not_become_right_by_the_loss_of_its_member)
 	hear(scene, 2, "1", 0);
 	while (!beta->is_logged)
 		compare(scene);
-	scene->hosts.heard[1].at = INSTANT_PAST;
+	bulletin_close(&scene->bulletin);
 	compare(scene);
 	ck_assert(beta->is_logged);
 	hear(scene, 1, "1", 0);

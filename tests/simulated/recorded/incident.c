@@ -201,10 +201,11 @@ static void inspect_event(struct scenario *scenario, uint8_t self, const struct 
 		add(scenario, scenario->now_ns, "maintenance %s r%u %s", name.text,
 		    event->as.maintenance.role + 1U, words[event->as.maintenance.what]);
 	} else if (event->kind == EVENT_FITNESS &&
-	           seen->is_unfit[event->as.fitness.role] == event->as.fitness.fit) {
-		seen->is_unfit[event->as.fitness.role] = !event->as.fitness.fit;
+	           seen->is_unfit[event->as.fitness.role] == (event->as.fitness.effect == ALLOWS)) {
+		seen->is_unfit[event->as.fitness.role] = event->as.fitness.effect != ALLOWS;
 		add(scenario, scenario->now_ns, "resource %s r%u %s", name.text,
-		    event->as.fitness.role + 1U, event->as.fitness.fit ? "fit" : "unfit");
+		    event->as.fitness.role + 1U,
+		    event->as.fitness.effect == ALLOWS ? "fit" : "unfit");
 	}
 }
 

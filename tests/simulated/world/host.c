@@ -456,8 +456,9 @@ static void begin(struct world *world, uint8_t h)
 	memset(host->yields, 0, sizeof host->yields);
 	for (uint8_t r = 0; r < host->setup.role_count && host->state == HOST_RUNNING; r++)
 		host_step(world, h,
-		          &(struct event){.kind = EVENT_FITNESS,
-		                          .as.fitness = {.role = r, .fit = !host->unfit[r]}});
+		          &(struct event){
+			      .kind = EVENT_FITNESS,
+			      .as.fitness = {.role = r, .effect = host->unfit[r] ? BARS : ALLOWS}});
 	for (uint8_t r = 0; r < host->setup.role_count; r++)
 		host_tell_penalty(world, h, r);
 }

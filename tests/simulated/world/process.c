@@ -118,7 +118,9 @@ static void fitness(struct world *world, uint8_t h, const struct happening *item
 		          &(struct event){
 			      .kind = EVENT_FITNESS,
 			      .as.fitness = {.role = item->role,
-		                             .fit = item->as.fit && !host->yields[item->role]}});
+		                             .effect = item->as.fit && !host->yields[item->role]
+		                                           ? ALLOWS
+		                                           : BARS}});
 	host_tell_penalty(world, h, item->role);
 }
 

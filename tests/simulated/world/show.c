@@ -86,11 +86,11 @@ static void show_role(const struct world *world, uint8_t h, uint8_t r, char line
 	append(line, view.retrying ? ", waits after a failure" : "");
 	for (uint8_t i = 0; i < view.candidate_count; i++) {
 		const struct candidate_view *candidate = &view.candidates[i];
-		if (!candidate->reachable || candidate->unfit == UNFIT_NOT)
+		if (!candidate->reachable || candidate->effect == ALLOWS)
 			continue;
 		char text[64];
 		snprintf(text, sizeof text, "; %s %s", story_host(world, candidate->member),
-		         candidate->known ? unfit_word(candidate->unfit) : "unknown");
+		         candidate->known ? condition_word(candidate->condition) : "unknown");
 		append(line, text);
 	}
 }

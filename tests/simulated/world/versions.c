@@ -38,9 +38,10 @@ void versions_follow(struct world *world, uint8_t h)
 		if (yields == host->yields[r])
 			continue;
 		host->yields[r] = yields;
-		host_step(
-		    world, h,
-		    &(struct event){.kind = EVENT_FITNESS,
-		                    .as.fitness = {.role = r, .fit = !yields && !host->unfit[r]}});
+		host_step(world, h,
+		          &(struct event){
+			      .kind = EVENT_FITNESS,
+			      .as.fitness = {.role = r,
+		                             .effect = yields || host->unfit[r] ? BARS : ALLOWS}});
 	}
 }

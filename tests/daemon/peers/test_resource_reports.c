@@ -2,7 +2,7 @@
 /*
  * What an owner says of its resources beside what has to be said, and what others keep of it.
  */
-#include "daemon/peers/resource_news.h"
+#include "daemon/peers/resource_reports.h"
 
 #include <check.h>
 #include <stdio.h>
@@ -19,7 +19,8 @@ enum { RESOURCES = 20, OWN = 16 /* of them in role 0, which is ours */ };
 struct scene {
 	struct config config;
 	struct leases leases;
-	struct resource_news news;
+	struct bulletin bulletin;
+	struct resource_reports reports;
 	struct resource_view views[RESOURCES];
 };
 
@@ -53,10 +54,17 @@ static struct scene *scene_new(void)
 		scene->views[i].state = RESOURCE_UP;
 	}
 	config->resource_count = RESOURCES;
+	config->setup.member_count = 3;
 	scene->leases.end[0] = INSTANT_NEVER;
 	scene->leases.end[1] = INSTANT_PAST;
-	resource_news_open(&scene->news, config);
+	resource_reports_open(&scene->reports, config, &scene->bulletin);
 	return scene;
+}
+
+static void scene_free(struct scene *scene)
+{
+	bulletin_close(&scene->bulletin);
+	free(scene);
 }
 
 static struct instant at_ms(int64_t ms)
@@ -66,8 +74,9 @@ static struct instant at_ms(int64_t ms)
 
 static void say(struct scene *scene, struct heartbeat *page, int64_t ms)
 {
-	resource_news_fill_page(&scene->news, (struct resource_source){look, find_stray, scene},
-	                        &scene->leases, page, at_ms(ms));
+	resource_reports_post(&scene->reports, (struct resource_source){look, find_stray, scene},
+	                      &scene->leases, at_ms(ms));
+	bulletin_fill_page(&scene->bulletin, page, at_ms(ms));
 }
 
 /* Which were said in `pages` pages, 10 ms apart, as a set; fails when one was said twice. */
@@ -79,7 +88,8 @@ static unsigned said_in(struct scene *scene, int pages, int64_t ms)
 		say(scene, &page, ms + i * 10);
 		for (uint8_t j = 0; j < page.resource_count; j++)
 			for (unsigned r = 0; r < RESOURCES; r++)
-				if (page.resources[j].resource == scene->news.ids[r]) {
+				if (page.resources[j].resource ==
+				    scene->reports.topics[r].subject) {
 					ck_assert_uint_eq(set >> r & 1, 0);
 					set |= 1u << r;
 				}
@@ -93,7 +103,7 @@ START_TEST(all_of_our_roles_are_said_in_turn_and_no_others)
 	ck_assert_uint_eq(said_in(scene, 4, 0), (1u << OWN) - 1);
 	ck_assert_uint_eq(said_in(scene, 10, 100), 0); /* nothing new within a second */
 	ck_assert_uint_eq(said_in(scene, 4, 1100), (1u << OWN) - 1);
-	free(scene);
+	scene_free(scene);
 }
 END_TEST
 
@@ -104,7 +114,7 @@ START_TEST(a_change_is_said_before_the_second_is_over)
 	scene->views[7].state = RESOURCE_FAILED;
 	snprintf(scene->views[7].detail, sizeof scene->views[7].detail, "exited with status 1");
 	ck_assert_uint_eq(said_in(scene, 2, 50), 1u << 7);
-	free(scene);
+	scene_free(scene);
 }
 END_TEST
 
@@ -120,7 +130,7 @@ START_TEST(a_full_page_says_nothing_and_the_next_goes_on)
 	ck_assert_uint_eq(full.resource_count, 0);
 	ck_assert_uint_le(wire_bytes(&full), WIRE_BODY_BYTES);
 	ck_assert_uint_eq(said_in(scene, 6, 10), (1u << OWN) - 1);
-	free(scene);
+	scene_free(scene);
 }
 END_TEST
 
@@ -132,23 +142,24 @@ START_TEST(what_was_heard_is_of_that_member_and_for_a_while)
 	owner->views[2].since = at_ms(-5000);
 	snprintf(owner->views[2].detail, sizeof owner->views[2].detail, "why");
 	say(owner, &page, 0);
-	resource_news_hear(&other->news, &page, 1, at_ms(0));
-	const struct resource_heard *heard = resource_news_find(&other->news, 2, 1, at_ms(9));
+	(void)bulletin_hear(&other->bulletin, &page, 1, at_ms(0));
+	const struct posting_heard *heard = resource_reports_find(&other->reports, 2, 1, at_ms(9));
 	ck_assert_ptr_nonnull(heard);
-	ck_assert_int_eq(heard->report.state, RESOURCE_UP);
-	ck_assert_uint_eq(heard->report.seconds, 5);
-	ck_assert_str_eq(heard->report.detail, "why");
-	ck_assert_ptr_null(resource_news_find(&other->news, 2, 0, at_ms(9)));
-	ck_assert_ptr_null(resource_news_find(&other->news, 2, 1, at_ms(10000)));
+	ck_assert_int_eq(heard->posting.as.resource.state, RESOURCE_UP);
+	ck_assert_uint_eq(heard->posting.as.resource.seconds, 5);
+	ck_assert_str_eq(heard->posting.as.resource.detail, "why");
+	ck_assert_ptr_null(resource_reports_find(&other->reports, 2, 0, at_ms(9)));
+	ck_assert_ptr_null(resource_reports_find(&other->reports, 2, 1,
+	                                         instant_plus(at_ms(10000), page.timing.lease)));
 	/* Of another role, or another resource, it is not. */
 	page.resource_count = 1;
 	page.resources[0].role = 2;
 	page.resources[0].state = RESOURCE_FAILED;
-	resource_news_hear(&other->news, &page, 1, at_ms(1));
-	heard = resource_news_find(&other->news, 0, 1, at_ms(9));
-	ck_assert_int_eq(heard->report.state, RESOURCE_UP);
-	free(owner);
-	free(other);
+	(void)bulletin_hear(&other->bulletin, &page, 1, at_ms(1));
+	heard = resource_reports_find(&other->reports, 0, 1, at_ms(9));
+	ck_assert_int_eq(heard->posting.as.resource.state, RESOURCE_UP);
+	scene_free(owner);
+	scene_free(other);
 }
 END_TEST
 
@@ -157,30 +168,31 @@ START_TEST(strays_are_kept_for_each_member_beside_what_the_owner_says)
 	struct scene *scene = scene_new(), *other = scene_new();
 	struct heartbeat page = {.resource_count = 1};
 	page.resources[0] = (struct resource_report){
-	    .role = 2, .resource = scene->news.ids[OWN], .state = RESOURCE_UP};
-	resource_news_hear(&other->news, &page, 0, at_ms(0));
+	    .role = 2, .resource = scene->reports.topics[OWN].subject, .state = RESOURCE_UP};
+	(void)bulletin_hear(&other->bulletin, &page, 0, at_ms(0));
 	scene->leases.end[0] = INSTANT_PAST;
 	scene->views[OWN].state = RESOURCE_STRAY;
 	page.resource_count = 0;
 	for (int i = 0; i < 2; i++)
-		resource_news_fill_page(&scene->news,
-		                        (struct resource_source){look, find_stray, scene},
-		                        &scene->leases, &page, at_ms(0));
+		say(scene, &page, 0);
 	ck_assert_uint_eq(page.resource_count, 1);
 	for (uint8_t member = 1; member <= 2; member++) {
-		resource_news_hear(&other->news, &page, member, at_ms(0));
-		ck_assert_uint_eq(resource_news_stray(&other->news, member, 0, at_ms(1))->resource,
-		                  OWN);
+		(void)bulletin_hear(&other->bulletin, &page, member, at_ms(0));
+		ck_assert_ptr_nonnull(
+		    resource_reports_stray(&other->reports, OWN, member, at_ms(1)));
 	}
-	ck_assert_int_eq(resource_news_find(&other->news, OWN, 0, at_ms(1))->report.state,
-	                 RESOURCE_UP);
-	ck_assert_ptr_null(resource_news_stray(&other->news, 2, 0, at_ms(10000)));
+	ck_assert_int_eq(
+	    resource_reports_find(&other->reports, OWN, 0, at_ms(1))->posting.as.resource.state,
+	    RESOURCE_UP);
+	ck_assert_ptr_null(resource_reports_stray(&other->reports, OWN, 2,
+	                                          instant_plus(at_ms(10000), page.timing.lease)));
 	page.resources[0].state = RESOURCE_STARTING; /* the role has come there */
-	resource_news_hear(&other->news, &page, 1, at_ms(2));
-	ck_assert_ptr_null(resource_news_stray(&other->news, 1, 0, at_ms(3)));
-	ck_assert_ptr_nonnull(resource_news_stray(&other->news, 2, 0, at_ms(3)));
-	free(scene);
-	free(other);
+	(void)bulletin_hear(&other->bulletin, &page, 1, at_ms(2));
+	ck_assert_ptr_null(resource_reports_find(&other->reports, OWN, 0, at_ms(3)));
+	ck_assert_ptr_null(resource_reports_stray(&other->reports, OWN, 1, at_ms(3)));
+	ck_assert_ptr_nonnull(resource_reports_stray(&other->reports, OWN, 2, at_ms(3)));
+	scene_free(scene);
+	scene_free(other);
 }
 END_TEST
 
@@ -193,5 +205,5 @@ int main(void)
 	    a_full_page_says_nothing_and_the_next_goes_on,
 	    what_was_heard_is_of_that_member_and_for_a_while,
 	};
-	return suite_run(&(struct suite){.name = "resource_news"}, tests);
+	return suite_run(&(struct suite){.name = "resource_reports"}, tests);
 }
