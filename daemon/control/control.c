@@ -396,7 +396,7 @@ static bool is_full(const struct control *control)
 /* Accepts a waiting connection. Returns false if memory runs out. */
 static bool accept_client(struct control *control)
 {
-	static const char full[] = "{\"ok\":false,\"error\":\"too many clients at once\"}\n";
+	static const char full[] = "{\"ok\":false,\"error\":\"" CONTROL_FULL "\"}\n";
 	struct control_client *client = malloc(sizeof *client);
 
 	if (client == NULL)

@@ -27,6 +27,9 @@ enum {
 	CONTROL_IDLE_MS = 10000,
 };
 
+/* The error with which a client is turned away when all slots are taken. */
+#define CONTROL_FULL "too many clients at once"
+
 struct access;
 struct cJSON;
 struct control;

@@ -160,8 +160,7 @@ static void add_unreported(const struct setup *setup, const struct goal *goal, u
 			text_append(
 			    text, SENTENCE_BYTES, "; %s %s", setup->members[node].name,
 			    goal->kind == GOAL_DOWN
-				? "is unreachable and has not confirmed that, but its lease has "
-				  "ended"
+				? "is unreachable and has not confirmed that, but it has no lease"
 				: "runs an earlier release, so a restart or a failed check of a "
 				  "resource there is not known");
 }

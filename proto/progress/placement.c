@@ -152,16 +152,21 @@ static bool may_have_lease(const struct judge *judge, uint8_t node)
 	return free_votes < quorum_of(m->voters.count);
 }
 
+/* A node that the file no longer lists counts for as long as it reports a claim. */
+static bool may_run_on(const struct judge *judge, uint8_t node)
+{
+	return (judge->role < judge->m->setup->role_count &&
+	        member_is_listed(judge->m, judge->role, node)) ||
+	       judge_node(judge, judge->role, node).claim >= CLAIM_HOLDING;
+}
+
 /* Returns what keeps the role from counting as down on the node. */
 static enum progress_reason judge_down_on(const struct judge *judge, uint8_t node)
 {
 	const struct member *m = judge->m;
 	const struct node_state state = judge_node(judge, judge->role, node);
-	const bool is_listed =
-	    judge->role < m->setup->role_count && member_is_listed(m, judge->role, node);
-	const bool has_claim = state.claim == CLAIM_HOLDING || state.claim == CLAIM_RELEASING;
 
-	if (!is_listed && !has_claim)
+	if (!may_run_on(judge, node))
 		return REASON_NONE;
 	if (!state.is_reachable)
 		return may_have_lease(judge, node) ? REASON_UNREACHABLE : REASON_NONE;
@@ -191,7 +196,7 @@ struct goal_progress judge_down(const struct judge *judge)
 
 		if (reason != REASON_NONE)
 			return judge_say(judge, PROGRESS_PENDING, reason, node);
-		if (!state.is_reachable && state.phase != PHASE_DOWN)
+		if (!state.is_reachable && may_run_on(judge, node))
 			progress.unreported |= member_bit(node);
 	}
 	return progress;

@@ -174,8 +174,10 @@ static enum code greet(struct client *client, struct error *error)
 	if (code == CODE_OK && !json_is(answer, "ok")) {
 		const char *why = json_string(answer, "error", NULL);
 
-		code = error_set(error, CODE_DENIED, "%s",
-		                 why != NULL ? why : "unexpected response from the daemon");
+		/* A daemon that is too busy has not refused anything; it only does not answer. */
+		code = error_set(
+		    error, json_equals(answer, "error", CONTROL_FULL) ? CODE_TIMEOUT : CODE_DENIED,
+		    "%s", why != NULL ? why : "unexpected response from the daemon");
 	}
 	cJSON_Delete(answer);
 	return code;

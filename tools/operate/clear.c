@@ -14,46 +14,45 @@
 #include "tools/operate/copies.h"
 #include "tools/operate/submit.h"
 
-static bool has_given_up(const cJSON *role, const char *node)
+static bool is_failed(const char *state)
 {
-	const cJSON *resource;
+	return strcmp(state, "failed") == 0;
+}
 
-	cJSON_ArrayForEach(resource, json_get(role, "instances"))
-	{
-		if (json_equals(resource, "member", node) &&
-		    json_equals(resource, "state", "failed"))
+static bool has_given_up(const struct status_role *role, const char *node)
+{
+	FOR_EACH (instance, role->instances)
+		if (strcmp(instance->member, node) == 0 && is_failed(instance->state))
 			return true;
-	}
-	return json_equals(role, "owner", node) &&
-	       json_find(json_get(role, "resources"), "state", "failed") != NULL;
+	FOR_EACH (resource, role->resources)
+		if (strcmp(role->owner, node) == 0 && is_failed(resource->state))
+			return true;
+	return false;
 }
 
 /* A stray counts too, because the status does not show whether the stray's stop has failed. */
-static bool may_run_on(const cJSON *role, const cJSON *node, const cJSON *member)
+static bool may_run_on(const struct status_role *role, const struct status_role_node *node,
+                       const struct status_member *member)
 {
-	const cJSON *resource;
-
-	cJSON_ArrayForEach(resource, json_get(role, "resources"))
-	{
-		if (json_lists(json_get(member, "strays"), json_string(resource, "name", "")))
+	FOR_EACH (resource, role->resources)
+		if (text_list_has(&member->strays, resource->name))
 			return true;
-	}
-	return json_is(node, "may_still_run");
+	return node->may_still_run;
 }
 
 /* Returns the role called `name`, or else a role that runs a resource called `name`, preferably a
- * role in which that resource has failed. Returns NULL if there is none. */
-static const cJSON *find_role(const cJSON *status, const char *name)
+ * role in which that resource has failed. The result is not present if there is none. */
+static const struct status_role *find_role(const struct status *status, const char *name)
 {
-	const cJSON *found = json_named(json_get(status, "roles"), name), *role;
+	const struct status_role *found = status_role_named(&status->roles, name);
 
-	if (found != NULL)
+	if (found->is_present)
 		return found;
-	cJSON_ArrayForEach(role, json_get(status, "roles"))
-	{
-		const cJSON *resource = json_named(json_get(role, "resources"), name);
+	FOR_EACH (role, status->roles) {
+		const struct status_role_resource *resource =
+		    status_role_resource_named(&role->resources, name);
 
-		if (resource != NULL && (found == NULL || json_equals(resource, "state", "failed")))
+		if (resource->is_present && (!found->is_present || is_failed(resource->state)))
 			found = role;
 	}
 	return found;
@@ -73,21 +72,21 @@ static enum exit_code clear_on(const struct options *options, const char *role, 
 	return submit_request(options, &request);
 }
 
-static enum exit_code clear_everywhere(const struct options *options, const cJSON *status)
+static enum exit_code clear_everywhere(const struct options *options, const struct status *status)
 {
-	const cJSON *role = find_role(status, options->operands[0]), *node;
-	const char *name = json_string(role, "name", options->operands[0]);
+	const struct status_role *role = find_role(status, options->operands[0]);
+	const char *name = text_or(role->name, options->operands[0]);
 	enum exit_code result = EXIT_DONE;
 	char earlier[REQUEST_MEMBERS_BYTES] = "";
 	int count = 0;
 
-	if (role == NULL)
+	if (!role->is_present)
 		return command_fail(options, "unknown role %s; `failoverd status` lists them",
 		                    name);
-	cJSON_ArrayForEach(node, json_get(role, "nodes"))
-	{
-		const char *node_name = json_string(node, "member", "");
-		const cJSON *member = json_named(json_get(status, "members"), node_name);
+	FOR_EACH (node, role->nodes) {
+		const char *node_name = node->member;
+		const struct status_member *member =
+		    status_member_named(&status->members, node_name);
 		enum exit_code code;
 
 		if (may_run_on(role, node, member)) {
@@ -97,9 +96,8 @@ static enum exit_code clear_everywhere(const struct options *options, const cJSO
 			                      name, node_name, name, node_name);
 			continue;
 		}
-		if (json_double(node, "failures") <= 0 &&
-		    json_double(member, "quarantine_ms") <= 0 && !has_given_up(role, node_name) &&
-		    !json_is(copy_on(role, node_name), "kept_aside"))
+		if (node->failures <= 0 && member->quarantine_ms <= 0 &&
+		    !has_given_up(role, node_name) && !copy_on(role, node_name)->kept_aside)
 			continue;
 		code = clear_on(options, name, node_name, count++ > 0 ? earlier : NULL);
 		text_append_item(earlier, sizeof earlier, ",", node_name);
@@ -113,7 +111,7 @@ static enum exit_code clear_everywhere(const struct options *options, const cJSO
 
 static enum exit_code run_clear(const struct options *options)
 {
-	cJSON *status = NULL;
+	[[gnu::cleanup(cleanup_status)]] struct status *status = nullptr;
 	enum exit_code result;
 
 	if (options->operand_count > 1)
@@ -121,7 +119,6 @@ static enum exit_code run_clear(const struct options *options)
 	result = client_status(options, &status);
 	if (result == EXIT_DONE)
 		result = clear_everywhere(options, status);
-	cJSON_Delete(status);
 	return result;
 }
 

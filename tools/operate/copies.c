@@ -9,14 +9,12 @@
 #include <string.h>
 
 #include "config/text.h"
-#include "daemon/io/wait.h"
 #include "daemon/platform/platform.h"
 #include "tools/client/document.h"
 
 enum {
 	NAME_WIDTH = 16,
 	LINE_BYTES = 512,
-	POLL_EVERY_MS = 100,
 	/* The interval between progress lines for a copy whose state has not changed. */
 	REPEAT_MS = 2000,
 	/* How long a request waits for a copy that makes progress, unless --timeout is given. */
@@ -24,222 +22,221 @@ enum {
 	REBUILD_PATIENCE_MS = 24 * 3600 * 1000,
 };
 
-bool copy_is_well(const cJSON *copy)
+bool copy_is_well(const struct status_role_replication_copy *copy)
 {
-	return json_string(copy, "reason", NULL) == NULL &&
-	       (copy_is_in_sync(copy) || json_equals(copy, "state", "following"));
+	return !text_is_set(copy->reason) &&
+	       (copy_is_in_sync(copy) ||
+	        copy->state == STATUS_ROLE_REPLICATION_COPY_STATE_FOLLOWING);
 }
 
 /* --- showing */
 
-int copies_overview_rows(const cJSON *status)
+int copies_overview_rows(const struct status *status)
 {
-	const cJSON *role;
 	int rows = 0;
 
-	cJSON_ArrayForEach(role, json_get(status, "roles")) rows += copies_of(role) != NULL;
+	FOR_EACH (role, status->roles)
+		rows += role->replication.is_present;
 	return rows > 0 ? rows + 2 : 0;
 }
 
 /* Prints a role's copies in one row. The reasons are left out: the sentences above the tables give
  * them. */
-static void print_row(const cJSON *role, const struct paint *paint)
+static void print_row(const struct status_role *role, const struct paint *paint)
 {
 	char line[LINE_BYTES] = "";
 	bool are_well = true;
-	const cJSON *copy;
 
-	cJSON_ArrayForEach(copy, copies_of(role))
-	{
-		const char *text = json_string(copy, "text", "?"), *end = strstr(text, ": ");
+	FOR_EACH (copy, role->replication.copies) {
+		const char *text = copy->text, *end = strstr(text, ": ");
 
 		text_append(line, sizeof line, "%s%s %.*s", line[0] != '\0' ? "; " : "",
-		            json_string(copy, "member", "?"),
-		            (int)(end != NULL ? (size_t)(end - text) : strlen(text)), text);
+		            copy->member, (int)(end != NULL ? (size_t)(end - text) : strlen(text)),
+		            text);
 		are_well &= copy_is_well(copy);
 	}
-	paint_cell(paint, PAINT_PLAIN, json_string(role, "name", "?"), NAME_WIDTH);
+	paint_cell(paint, PAINT_PLAIN, role->name, NAME_WIDTH);
 	paint_rest(paint, are_well ? PAINT_PLAIN : PAINT_WARN, line, NAME_WIDTH + 1);
 }
 
-void copies_print_overview(const cJSON *status, const struct paint *paint)
+void copies_print_overview(const struct status *status, const struct paint *paint)
 {
-	const cJSON *role;
-
 	if (copies_overview_rows(status) == 0)
 		return;
 	paint_text(paint, "\n");
 	paint_cell(paint, PAINT_HEAD, "DATA", NAME_WIDTH);
 	paint_rest(paint, PAINT_HEAD, "COPIES", 0);
-	cJSON_ArrayForEach(role, json_get(status, "roles"))
-	{
-		if (copies_of(role) != NULL)
+	FOR_EACH (role, status->roles) {
+		if (role->replication.is_present)
 			print_row(role, paint);
 	}
 }
 
-void copies_print(const cJSON *role, const struct paint *paint)
+void copies_print(const struct status_role *role, const struct paint *paint)
 {
-	const cJSON *replication = json_get(role, "replication"), *copy;
+	const struct status_role_replication *replication = &role->replication;
 
-	if (copies_of(role) != NULL)
-		paint_text(paint, "\ncopies of its data: %.0f of %.0f %s\n",
-		           json_double(replication, "in_sync"), json_double(replication, "wanted"),
-		           json_is(replication, "async") ? "within max_lag" : "in sync");
-	cJSON_ArrayForEach(copy, copies_of(role))
-	{
+	if (role->replication.is_present)
+		paint_text(paint, "\ncopies of its data: %.0f of %.0f %s\n", replication->in_sync,
+		           replication->wanted, replication->async ? "within max_lag" : "in sync");
+	FOR_EACH (copy, role->replication.copies) {
 		paint_text(paint, "  ");
-		paint_cell(paint, PAINT_PLAIN, json_string(copy, "member", "?"), NAME_WIDTH);
-		paint_rest(paint, copy_is_well(copy) ? PAINT_GOOD : PAINT_WARN,
-		           json_string(copy, "text", "?"), NAME_WIDTH + 3);
+		paint_cell(paint, PAINT_PLAIN, copy->member, NAME_WIDTH);
+		paint_rest(paint, copy_is_well(copy) ? PAINT_GOOD : PAINT_WARN, copy->text,
+		           NAME_WIDTH + 3);
 	}
 }
 
 void copies_warn_of_move(const struct options *options, const char *name)
 {
-	cJSON *status = NULL;
+	[[gnu::cleanup(cleanup_status)]] struct status *status = nullptr;
 
 	(void)client_status(options, &status);
-	const cJSON *role = json_named(json_get(status, "roles"), name);
-	const char *owner = json_string(role, "owner", "");
-	const char *detail = json_string(copy_on(role, owner), "detail", NULL);
+	const struct status_role *moved = status_role_named(&status->roles, name);
+	const char *detail = copy_on(moved, moved->owner)->detail;
 
-	if (detail != NULL)
-		(void)printf("warning: %s on %s: %s\n", name, owner, detail);
-	cJSON_ArrayForEach(role, json_get(status, "roles"))
-	{
-		if (json_equals(role, "with_replica", name) &&
-		    json_equals(role, "wanted", "started"))
+	if (text_is_set(detail))
+		(void)printf("warning: %s on %s: %s\n", name, moved->owner, detail);
+	FOR_EACH (role, status->roles)
+		if (strcmp(role->with_replica, name) == 0 &&
+		    role->wanted == STATUS_ROLE_WANTED_STARTED)
 			(void)printf("role %s will then move to a node with a current replica, "
 			             "unless it is already on one\n",
-			             json_string(role, "name", "?"));
-	}
-	cJSON_Delete(status);
+			             role->name);
 }
 
 void copies_warn_of_last(const struct options *options, const char *node)
 {
-	cJSON *status = NULL;
-	const cJSON *role;
+	[[gnu::cleanup(cleanup_status)]] struct status *status = nullptr;
 
 	(void)client_status(options, &status);
-	cJSON_ArrayForEach(role, json_get(status, "roles"))
-	{
-		if (copy_is_in_sync(copy_on(role, node)) &&
-		    json_double(json_get(role, "replication"), "in_sync") == 1)
+	FOR_EACH (role, status->roles) {
+		if (copy_is_in_sync(copy_on(role, node)) && role->replication.in_sync == 1)
 			(void)printf("%s has the only current copy of the data of role %s, which "
 			             "cannot run without that copy\n",
-			             node, json_string(role, "name", "?"));
+			             node, role->name);
 	}
-	cJSON_Delete(status);
 }
 
-static void print_progress(const char *before, const cJSON *copy, struct copy_shown *shown)
+static void print_progress(const char *before, const char *node, const char *state,
+                           const char *text, struct copy_shown *shown)
 {
-	const char *text = json_string(copy, "text", "?");
-
-	if (json_equals(copy, "state", shown->state) &&
+	if (shown->at.ns != 0 && strcmp(state, shown->state) == 0 &&
 	    (strncmp(text, shown->text, sizeof shown->text - 1) == 0 ||
 	     instant_before(platform_now(), instant_plus(shown->at, span_ms(REPEAT_MS)))))
 		return;
-	(void)snprintf(shown->state, sizeof shown->state, "%s", json_string(copy, "state", ""));
-	(void)snprintf(shown->text, sizeof shown->text, "%s", text);
+	(void)snprintf(shown->state, sizeof shown->state, "%s", state);
+	(void)snprintf(shown->text, sizeof shown->text, "%.*s", (int)sizeof shown->text - 1, text);
 	shown->at = platform_now();
-	(void)printf("%s%s: %s\n", before, json_string(copy, "member", "?"), text);
+	(void)printf("%s%s: %s\n", before, node, text);
 	(void)fflush(stdout);
 }
 
 /* --- requests */
 
-void copy_request_make(struct copy_request *request, const struct options *options,
-                       const char *action, const char *role, const char *node)
+struct control_request copies_request(const struct options *options, const char *action,
+                                      const char *role, const char *node)
 {
 	const int patience = strcmp(action, "rebuild") == 0 ? REBUILD_PATIENCE_MS : PATIENCE_MS;
 
-	*request = (struct copy_request){
-	    .options = options,
-	    .request = {.action = action,
-	                .role = role,
-	                .node = node,
-	                .limit = options->has_timeout ? options->timeout : span_ms(patience)},
-	    .stuck_at = wait_deadline(options->timeout)};
+	return (struct control_request){.action = action,
+	                                .role = role,
+	                                .node = node,
+	                                .limit = options->has_timeout ? options->timeout
+	                                                              : span_ms(patience)};
 }
 
-static enum code inspect_target(struct copy_request *request, struct error *error)
+void copies_print_wait(const struct options *options, const struct await *await,
+                       struct copy_shown *shown)
 {
-	const struct options *options = request->options;
-	const struct control_request query = {.action = "status"};
-	const char *node = request->request.node;
-	cJSON *status = NULL;
-	enum code code = client_query(options->run_dir, options->timeout, &query, &status, error);
-	const cJSON *copy =
-	    copy_on(json_named(json_get(status, "roles"), request->request.role), node);
+	const struct await_result *result = &await->goals[0].result;
 
-	if (copy != NULL && !request->options->json)
-		print_progress("waiting for ", copy, &request->shown);
-	if (json_is(json_get(status, "quorum"), "seen") &&
-	    !json_equals(copy, "reason", "unreachable") &&
-	    (!json_equals(copy, "reason", "disconnected") ||
-	     json_equals(copy, "state", "rebuilding")))
-		request->stuck_at = wait_deadline(options->timeout);
-	else if (code == CODE_OK && instant_reached(platform_now(), request->stuck_at))
-		code = error_set(
-		    error, CODE_DENIED, "gave up waiting for %s, whose copy of the data is %s",
-		    node != NULL ? node : "another node", json_string(copy, "text", "not known"));
-	cJSON_Delete(status);
-	return code;
+	if (result->reason == REASON_COPY && !options->json &&
+	    instant_reached(platform_now(), instant_plus(await->sent_at, span_ms(REPEAT_MS))))
+		print_progress("waiting for ", result->node, "", result->detail, shown);
 }
 
-enum code copy_request_receive(struct copy_request *request, struct client *client, cJSON **answer,
-                               struct error *error)
+enum exit_code copies_give_up(const struct options *options, const char *caller,
+                              const struct await *await, const struct error *error)
 {
-	for (;;) {
-		client_extend(client, (struct span){0});
-		enum code code = client_receive(client, answer, error);
+	const struct await_result *result = &await->goals[0].result;
 
-		if (code != CODE_TIMEOUT || (code = inspect_target(request, error)) != CODE_OK)
-			return code;
-	}
+	if (!await->is_expired || result->reason != REASON_COPY)
+		return await_complain(options, caller, await, await->command->role, error);
+	command_complain(options, caller, "gave up waiting for %s, whose copy of the data is %s",
+	                 result->node, result->detail);
+	return EXIT_REFUSED;
+}
+
+struct driver_failure {
+	const char *role, *node;
+	char detail[ERROR_TEXT_BYTES];
+};
+
+static bool find_driver_failure(void *context, const struct status *status)
+{
+	struct driver_failure *failure = context;
+	const char *detail =
+	    copy_on(status_role_named(&status->roles, failure->role), failure->node)->detail;
+
+	(void)snprintf(failure->detail, sizeof failure->detail, "%s", detail);
+	return strstr(detail, " failed: ") != nullptr;
 }
 
 /* Prints the driver's reason for a failure. The answer does not carry the reason, and may arrive
- * before the status report that does, so this function polls the status. */
+ * before the report that does. */
 static void print_driver_failure(const struct options *options, const char *role, const char *node)
 {
-	const struct instant end = wait_deadline(span_ms(REPEAT_MS));
-	const char *detail = NULL;
-	cJSON *status = NULL;
-	bool is_over = false;
+	struct driver_failure failure = {.role = role, .node = node};
+	struct await await = {
+	    .limit = span_ms(REPEAT_MS), .context = &failure, .watch = find_driver_failure};
 
-	while (!is_over && wait_again(end, 2 * POLL_EVERY_MS)) {
-		cJSON_Delete(status);
-		is_over = client_status(options, &status) != EXIT_DONE;
-		detail = json_string(copy_on(json_named(json_get(status, "roles"), role), node),
-		                     "detail", NULL);
-		is_over |= detail != NULL && strstr(detail, " failed: ") != NULL;
-	}
+	(void)await_goals(options, &await, &(struct error){});
 	(void)command_fail(options, "%s",
-	                   detail != NULL ? detail : "see the log on that node for the reason");
-	cJSON_Delete(status);
+	                   text_or(failure.detail, "see the log on that node for the reason"));
+}
+
+struct fetch_state {
+	const struct options *options;
+	struct await await;
+	struct copy_shown shown;
+	cJSON *answer;
+};
+
+static void keep_answer(void *context, const cJSON *answer)
+{
+	((struct fetch_state *)context)->answer = cJSON_Duplicate(answer, true);
+}
+
+static void print_wait(void *context, const struct awaited *)
+{
+	struct fetch_state *fetch = context;
+
+	copies_print_wait(fetch->options, &fetch->await, &fetch->shown);
 }
 
 enum exit_code copies_fetch(const struct options *options, const char *action, const char *role,
                             const char *node, cJSON **answer)
 {
-	struct copy_request request;
-	struct client *client = NULL;
-	struct error error;
-	enum code code = client_open(&client, options->run_dir, options->timeout, &error);
+	const struct control_request request = copies_request(options, action, role, node);
+	struct awaited goal = {};
+	struct fetch_state fetch = {.options = options,
+	                            .await = {.goals = &goal,
+	                                      .count = 1,
+	                                      .command = &request,
+	                                      .ends_with_answer = true,
+	                                      .limit = options->timeout,
+	                                      .hears_repeats = true,
+	                                      .context = &fetch,
+	                                      .answered = keep_answer,
+	                                      .changed = print_wait}};
+	struct error error = {.code = CODE_SYSTEM, .text = "out of memory"};
 
-	copy_request_make(&request, options, action, role, node);
-	if (code == CODE_OK)
-		code = client_send(client, &request.request, &error);
-	if (code == CODE_OK)
-		code = copy_request_receive(&request, client, answer, &error);
-	client_close(client);
-	if (code != CODE_OK)
-		command_note_failure(options, error.text);
-	return code == CODE_OK ? EXIT_DONE : client_failed(options->command->name, &error);
+	(void)await_goals(options, &fetch.await, &error);
+	*answer = fetch.answer;
+	return *answer != nullptr
+	           ? EXIT_DONE
+	           : copies_give_up(options, options->command->name, &fetch.await, &error);
 }
 
 enum exit_code copies_print_answer(const struct options *options, const cJSON *answer,
@@ -267,66 +264,48 @@ enum exit_code copies_command(const struct options *options, const char *action,
 
 /* --- waiting until the copies are in sync */
 
-static bool is_complete(const cJSON *role, const char *node)
-{
-	const cJSON *replication = json_get(role, "replication");
+struct copies_watch {
+	const char *role;
+	struct copy_shown shown[COPIES_MAX];
+};
 
-	return json_equals(role, "phase", "up") && !json_is(replication, "writes_wait") &&
-	       json_double(replication, "in_sync") >= json_double(replication, "wanted") &&
-	       (node == NULL || copy_is_well(copy_on(role, node)));
+static bool print_copies(void *context, const struct status *status)
+{
+	struct copies_watch *watch = context;
+	const struct status_role_replication *data =
+	    &status_role_named(&status->roles, watch->role)->replication;
+
+	for (size_t i = 0; i < data->copies.count && i < COPIES_MAX; i++)
+		print_progress("", data->copies.at[i].member, data->copies.at[i].state_text,
+		               data->copies.at[i].text, &watch->shown[i]);
+	return true;
 }
 
-/* Returns whether data is still being copied, which may take hours. A failed rebuild does not
- * count, because it is only waiting for its next attempt. */
-static bool is_copying(const cJSON *copy)
+enum exit_code copies_await(const struct options *options, const char *role, const char *node)
 {
-	static const char failure[] = "rebuild failed";
+	struct awaited goal = {.kind = GOAL_IN_SYNC, .role = role, .node = node};
+	struct copies_watch watch = {.role = role};
+	struct await await = await_within_timeout(options);
+	struct error error;
 
-	if (json_equals(copy, "state", "rebuilding"))
-		return strncmp(json_string(copy, "detail", ""), failure, strlen(failure)) != 0;
-	return json_equals(copy, "state", "catching-up") || json_equals(copy, "reason", "starting");
-}
-
-enum exit_code copies_await(const struct options *options, const char *name, const char *node)
-{
-	struct instant end = wait_deadline(options->timeout);
-	struct copy_shown shown[COPIES_MAX] = {0};
-
-	do {
-		cJSON *status = NULL;
-		const enum exit_code result = client_status(options, &status);
-		const cJSON *role = json_named(json_get(status, "roles"), name);
-		const bool is_over = result != EXIT_DONE || is_complete(role, node) ||
-		                     json_equals(role, "wanted", "stopped");
-
-		for (int i = 0; i < cJSON_GetArraySize(copies_of(role)) && i < COPIES_MAX; i++) {
-			const cJSON *copy = cJSON_GetArrayItem(copies_of(role), i);
-
-			print_progress("", copy, &shown[i]);
-			if (!options->has_timeout && is_copying(copy))
-				end = wait_deadline(options->timeout);
-		}
-		cJSON_Delete(status);
-		if (is_over)
-			return result;
-	} while (wait_again(end, POLL_EVERY_MS));
-	return command_fail(options,
-	                    "timed out: the copies of the data of role %s are not in sync; see "
-	                    "`failoverd status %s`",
-	                    name, name);
+	await.goals = &goal;
+	await.count = 1;
+	await.context = &watch;
+	await.watch = print_copies;
+	if (await_goals(options, &await, &error) == CODE_OK)
+		return EXIT_DONE;
+	if (await.is_expired)
+		(void)error_wrap(&error, "timed out: the copies of the data are not in sync");
+	return await_complain(options, options->command->name, &await, role, &error);
 }
 
 bool copies_await_node(const struct options *options, const char *node)
 {
-	cJSON *status = NULL;
+	[[gnu::cleanup(cleanup_status)]] struct status *status = nullptr;
 	enum exit_code result = client_status(options, &status);
-	const cJSON *role;
 
-	cJSON_ArrayForEach(role, json_get(status, "roles"))
-	{
-		if (result == EXIT_DONE && copy_on(role, node) != NULL && !is_complete(role, node))
-			result = copies_await(options, json_string(role, "name", "?"), node);
-	}
-	cJSON_Delete(status);
+	FOR_EACH (role, status->roles)
+		if (result == EXIT_DONE && copy_on(role, node)->is_present)
+			result = copies_await(options, role->name, node);
 	return result == EXIT_DONE;
 }

@@ -1,23 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Helpers for commands that show, wait for and replace the copies of replicated data. A `role` of
- * type cJSON is the role's object in the status document.
+ * Helpers for commands that show, wait for and replace the copies of replicated data.
  */
 #pragma once
 
 #include <cjson/cJSON.h>
 
+#include "tools/client/await.h"
 #include "tools/client/client.h"
 #include "tools/client/paint.h"
 
-/* Whether the copy is the primary, or a replica that keeps up with it. Accepts NULL. */
-bool copy_is_well(const cJSON *copy);
+/* Whether the copy is the primary, or a replica that keeps up with it. */
+bool copy_is_well(const struct status_role_replication_copy *copy);
 
 /* Prints a table with a line for each role that has data copies. copies_overview_rows returns the
  * number of lines. */
-void copies_print_overview(const cJSON *status, const struct paint *paint);
-int copies_overview_rows(const cJSON *status);
-void copies_print(const cJSON *role, const struct paint *paint);
+void copies_print_overview(const struct status *status, const struct paint *paint);
+int copies_overview_rows(const struct status *status);
+void copies_print(const struct status_role *role, const struct paint *paint);
 /* Prints the warning of the primary's driver, which says what a move would lose. Also prints a line
  * for each role that runs with a replica of `role`. */
 void copies_warn_of_move(const struct options *options, const char *role);
@@ -30,22 +30,16 @@ struct copy_shown {
 	struct instant at;
 };
 
-/* A request whose answer may have to wait for a driver, or for a copy to catch up. */
-struct copy_request {
-	const struct options *options;
-	struct control_request request;
-	/* when the request is abandoned, unless the node's copy makes progress */
-	struct instant stuck_at;
-	struct copy_shown shown;
-};
-
-/* Initializes a request. `node` may be NULL. */
-void copy_request_make(struct copy_request *request, const struct options *options,
-                       const char *action, const char *role, const char *node);
-/* Receives the answer to request->request, like client_receive, and prints what it is waiting for.
- * Returns CODE_DENIED if it gives up. The daemon withdraws the request when the client closes. */
-enum code copy_request_receive(struct copy_request *request, struct client *client, cJSON **answer,
-                               struct error *error);
+/* Returns a request whose answer may have to wait for a driver, or for a copy to catch up. `node`
+ * may be NULL. The daemon withdraws the request when the client closes. */
+struct control_request copies_request(const struct options *options, const char *action,
+                                      const char *role, const char *node);
+/* Prints the copy that an unanswered command waits for, once it has waited for a moment. */
+void copies_print_wait(const struct options *options, const struct await *await,
+                       struct copy_shown *shown);
+/* Prints why a wait has ended without an answer, under the command name `caller`. */
+enum exit_code copies_give_up(const struct options *options, const char *caller,
+                              const struct await *await, const struct error *error);
 /* Sends a request and waits for the answer, which the caller frees. If there is no answer, prints a
  * message and returns an exit code other than EXIT_DONE. */
 enum exit_code copies_fetch(const struct options *options, const char *action, const char *role,
@@ -67,4 +61,4 @@ bool copies_await_node(const struct options *options, const char *node);
 /* --- seed.c */
 
 /* Carries out `failoverd move --accept-data-loss` for a role that waits for a current data copy. */
-enum exit_code seed_again(const struct options *options, const cJSON *status);
+enum exit_code seed_again(const struct options *options, const struct status *status);

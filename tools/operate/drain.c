@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "daemon/platform/platform.h"
 #include "tools/client/client.h"
 #include "tools/client/document.h"
 #include "tools/client/turns.h"
@@ -21,16 +22,11 @@ static const struct cli_option keep_roles_option = {
 static const struct cli_option failback_option = {
     .name = "--failback", .help = "also move back the roles that list this node first"};
 
-static bool is_leader(const cJSON *role)
+/* Returns whether the role is moved by a command. One that runs with another role, or with another
+ * role's replica, moves by itself. */
+static bool is_independent(const char *with, const char *with_replica)
 {
-	return json_string(role, "with", NULL) == NULL;
-}
-
-/* Returns whether the role runs with another role's replica. Such a role moves by itself when the
- * copies change. */
-static bool is_with_replica(const cJSON *role)
-{
-	return json_string(role, "with_replica", NULL) != NULL;
+	return !text_is_set(with) && !text_is_set(with_replica);
 }
 
 /* --- drain */
@@ -39,12 +35,12 @@ static bool is_with_replica(const cJSON *role)
  * node's, or if the node is down. */
 static enum exit_code look_up(const struct options *options, const char *node, bool *is_paused)
 {
-	cJSON *status = NULL;
+	[[gnu::cleanup(cleanup_status)]] struct status *status = nullptr;
 	enum exit_code result = client_status(options, &status);
-	const cJSON *member = json_named(json_get(status, "members"), node);
+	const struct status_member *member = status_member_named(&status->members, node);
 
-	*is_paused = json_is(member, "paused");
-	if (result == EXIT_DONE && !json_equals(member, "kind", "node")) {
+	*is_paused = member->paused;
+	if (result == EXIT_DONE && member->kind != STATUS_MEMBER_KIND_NODE) {
 		(void)fprintf(stderr,
 		              "failoverd: drain: unknown node %s; `failoverd status` lists them\n",
 		              node);
@@ -52,10 +48,9 @@ static enum exit_code look_up(const struct options *options, const char *node, b
 	} else if (result == EXIT_DONE && !turns_is_up(member)) {
 		(void)fprintf(stderr,
 		              "failoverd: drain: node %s is %s, and cannot be paused from here\n",
-		              node, json_string(member, "state", "?"));
+		              node, member->state_text);
 		result = EXIT_REFUSED;
 	}
-	cJSON_Delete(status);
 	return result;
 }
 
@@ -72,17 +67,16 @@ static enum exit_code refuse(void)
  * the plan if it has changed, and refuses if the drain is no longer possible. */
 static enum exit_code plan_again(struct procedure *procedure, const struct options *options)
 {
-	cJSON *announced = procedure->plan;
+	[[gnu::cleanup(cleanup_what_if)]] struct what_if *announced = procedure->plan;
 
 	procedure->plan = NULL;
 	enum exit_code result = procedure_plan(procedure, options, "drain");
 	const bool is_possible = procedure_judge(procedure) < PROCEDURE_UNCERTAIN;
 
-	if (result == EXIT_DONE && !cJSON_Compare(announced, procedure->plan, true)) {
+	if (result == EXIT_DONE && !cJSON_Compare(announced->json, procedure->plan->json, true)) {
 		(void)puts("the plan has changed since the node was paused; the new plan is:");
 		(void)procedure_print(procedure, stdout);
 	}
-	cJSON_Delete(announced);
 	return result == EXIT_DONE && !is_possible ? refuse() : result;
 }
 
@@ -95,11 +89,16 @@ static enum exit_code move_with_replica(const struct options *options,
 	                                        .role = order->role,
 	                                        .node = order->target,
 	                                        .limit = options->timeout};
+	const struct awaited goal = {.kind = GOAL_UP,
+	                             .role = order->role,
+	                             .node = order->target,
+	                             .excused = options->operands[0],
+	                             .since = platform_now()};
 	cJSON *answer = NULL;
 	enum exit_code result = client_fetch(options, &request, &answer);
 
 	if (result == EXIT_DONE)
-		result = procedure_await(options, order->role, options->operands[0], order->target);
+		result = procedure_await(options, goal);
 	if (result == EXIT_DONE)
 		(void)printf("%s has left %s\n", order->role, options->operands[0]);
 	else if (answer != NULL && !json_is(answer, "ok"))
@@ -114,6 +113,8 @@ static enum exit_code vacate(const struct options *options, const char *role)
 {
 	const struct control_request request = {
 	    .action = "move", .role = role, .limit = options->timeout, .vacates = true};
+	const struct awaited goal = {
+	    .kind = GOAL_DOWN, .role = role, .node = options->operands[0], .since = platform_now()};
 	cJSON *answer = NULL;
 	enum exit_code result = client_fetch(options, &request, &answer);
 
@@ -121,7 +122,7 @@ static enum exit_code vacate(const struct options *options, const char *role)
 		result = client_print("drain", answer);
 	cJSON_Delete(answer);
 	if (result == EXIT_DONE)
-		result = procedure_await_release(options, role, options->operands[0]);
+		result = procedure_await(options, goal);
 	if (result == EXIT_DONE)
 		(void)printf("%s has left %s\n", role, options->operands[0]);
 	return result;
@@ -129,47 +130,48 @@ static enum exit_code vacate(const struct options *options, const char *role)
 
 /* Moves the node's roles one by one until a move fails. Counts in *tried how many roles of the plan
  * were handled. */
-static enum exit_code move_all(const struct options *options, const cJSON *roles, int *tried)
+static enum exit_code move_all(const struct options *options, const struct what_if *plan,
+                               size_t *tried)
 {
 	enum exit_code result = EXIT_DONE;
 
-	while (result == EXIT_DONE && *tried < cJSON_GetArraySize(roles)) {
-		const cJSON *role = cJSON_GetArrayItem(roles, (*tried)++);
-		const struct move_order order = {.role = json_string(role, "name", "?"),
-		                                 .target = json_string(role, "next", NULL),
-		                                 .is_step = true};
+	while (result == EXIT_DONE && *tried < plan->roles.count) {
+		const struct what_if_role *role = &plan->roles.at[(*tried)++];
+		const struct move_order order = {
+		    .role = role->name, .target = text_or(role->next, nullptr), .is_step = true};
 
-		if (!json_equals(role, "owner", options->operands[0]) || !is_leader(role))
+		if (strcmp(role->owner, options->operands[0]) != 0 || text_is_set(role->with))
 			continue;
 		(void)printf("%s:\n", order.role);
-		if (json_is(role, "gives_way"))
+		if (role->gives_way)
 			result = vacate(options, order.role);
 		else
-			result = (is_with_replica(role) ? move_with_replica
-			                                : move_and_wait)(options, &order);
+			result = (text_is_set(role->with_replica) ? move_with_replica
+			                                          : move_and_wait)(options, &order);
 	}
 	return result;
 }
 
 /* Moves a role back to the node that it had in `before`, the status at the start of the drain. */
-static void return_role(const struct options *options, const cJSON *role, const cJSON *before)
+static void return_role(const struct options *options, const struct what_if_role *role,
+                        const struct status *before)
 {
-	const char *name = json_string(role, "name", "?");
-
-	if (!is_leader(role) || is_with_replica(role) || !procedure_moves(role))
+	if (!is_independent(role->with, role->with_replica) || !procedure_moves(role))
 		return;
-	procedure_recover(options, name);
-	if (procedure_await(options, name, NULL, NULL) == EXIT_DONE)
-		(void)move_back(options, name, json_string(role, "owner", "?"),
-		                json_is(json_named(json_get(before, "roles"), name), "placed"));
+	procedure_recover(options, role->name);
+	if (procedure_await(options, (struct awaited){.kind = GOAL_UP,
+	                                              .role = role->name,
+	                                              .outlasts_failures = true}) == EXIT_DONE)
+		(void)move_back(options, role->name, role->owner,
+		                status_role_named(&before->roles, role->name)->placed);
 }
 
 /* Undoes a drain: resumes the node and moves back the roles that left it, in reverse order, and
  * then the roles that had made room for them. */
-static void undo(const struct options *options, const cJSON *roles, int tried, const cJSON *before)
+static void undo(const struct options *options, const struct what_if *plan, size_t tried,
+                 const struct status *before)
 {
 	const char *node = options->operands[0];
-	const cJSON *role;
 	bool is_paused;
 
 	client_await_worker(options); /* wait: a local reload may have caused the failure */
@@ -182,32 +184,29 @@ static void undo(const struct options *options, const cJSON *roles, int tried, c
 		    node, node);
 		return;
 	}
-	for (int i = tried; i-- > 0;)
-		if (json_equals(cJSON_GetArrayItem(roles, i), "owner", node))
-			return_role(options, cJSON_GetArrayItem(roles, i), before);
-	cJSON_ArrayForEach(role, roles)
-	{
-		if (tried > 0 && !json_equals(role, "owner", node))
+	for (size_t i = tried; i-- > 0;)
+		if (strcmp(plan->roles.at[i].owner, node) == 0)
+			return_role(options, &plan->roles.at[i], before);
+	FOR_EACH (role, plan->roles)
+		if (tried > 0 && strcmp(role->owner, node) != 0)
 			return_role(options, role, before);
-	}
 }
 
 static enum exit_code carry_out(struct procedure *procedure, const struct options *options,
                                 bool was_paused)
 {
-	cJSON *before = NULL;
+	[[gnu::cleanup(cleanup_status)]] struct status *before = nullptr;
 	enum exit_code result = client_status(options, &before);
-	int tried = 0;
+	size_t tried = 0;
 
 	if (result == EXIT_DONE)
 		result = client_command(options, "pause", NULL, options->operands[0]);
 	if (result == EXIT_DONE)
 		result = plan_again(procedure, options);
 	if (result == EXIT_DONE)
-		result = move_all(options, json_get(procedure->plan, "roles"), &tried);
+		result = move_all(options, procedure->plan, &tried);
 	if (result != EXIT_DONE && !was_paused)
-		undo(options, json_get(procedure->plan, "roles"), tried, before);
-	cJSON_Delete(before);
+		undo(options, procedure->plan, tried, before);
 	return result;
 }
 
@@ -250,24 +249,22 @@ static enum exit_code run_drain(const struct options *options)
 
 /* --- resume */
 
-static bool is_away_from_home(const cJSON *role, const char *node)
+static bool is_away_from_home(const struct status_role *role, const char *node)
 {
-	const cJSON *first = cJSON_GetArrayItem(json_get(role, "nodes"), 0);
-
-	return json_string(role, "owner", NULL) != NULL && !json_equals(role, "owner", node) &&
-	       is_leader(role) && !is_with_replica(role) && json_equals(first, "member", node);
+	return text_is_set(role->owner) && strcmp(role->owner, node) != 0 &&
+	       is_independent(role->with, role->with_replica) && role->nodes.count > 0 &&
+	       strcmp(role->nodes.at[0].member, node) == 0;
 }
 
 /* Returns the role's penalty on the node, including the penalties of the roles that follow it. */
-static double penalty_on(const cJSON *status, const cJSON *role, const char *node)
+static double penalty_on(const struct status *status, const struct status_role *role,
+                         const char *node)
 {
-	double sum = json_double(view_node(role, node), "penalty");
-	const cJSON *other;
+	double sum = view_node(role, node)->penalty.value;
 
-	cJSON_ArrayForEach(other, json_get(status, "roles"))
-	{
-		if (json_equals(other, "with", json_string(role, "name", "?")) &&
-		    !json_equals(other, "wanted", "stopped"))
+	FOR_EACH (other, status->roles) {
+		if (strcmp(other->with, role->name) == 0 &&
+		    other->wanted != STATUS_ROLE_WANTED_STOPPED)
 			sum += penalty_on(status, other, node);
 	}
 	return sum;
@@ -275,15 +272,12 @@ static double penalty_on(const cJSON *status, const cJSON *role, const char *nod
 
 static enum exit_code fail_back(const struct options *options, const char *node)
 {
-	cJSON *status = NULL;
-	const cJSON *role;
+	[[gnu::cleanup(cleanup_status)]] struct status *status = nullptr;
 	enum exit_code result = client_status(options, &status);
 
 	role_order_apply(status, ORDER_PRIORITY);
-	cJSON_ArrayForEach(role, json_get(status, "roles"))
-	{
-		const char *name = json_string(role, "name", "?"),
-			   *owner = json_string(role, "owner", "");
+	FOR_EACH (role, status->roles) {
+		const char *name = role->name, *owner = role->owner;
 
 		if (!is_away_from_home(role, node))
 			continue;
@@ -294,7 +288,6 @@ static enum exit_code fail_back(const struct options *options, const char *node)
 		else if (move_back(options, name, node, true) != EXIT_DONE)
 			result = EXIT_REFUSED;
 	}
-	cJSON_Delete(status);
 	return result;
 }
 

@@ -5,7 +5,7 @@
  */
 #include <stdio.h>
 
-#include "daemon/io/wait.h"
+#include "tools/client/await.h"
 #include "tools/client/client.h"
 #include "tools/client/document.h"
 #include "tools/client/prompt.h"
@@ -14,8 +14,6 @@ static const struct cli_option voters_option = {
     .name = "--voters", .value = "MEMBER,...", .help = "the members that will be the only voters"};
 static const struct cli_option others_are_off_option = {
     .name = "--others-are-off", .help = "confirm that the other members are powered off"};
-
-enum { ASK_AGAIN_MS = 50 };
 
 static const char ACTION[] = "force-quorum";
 
@@ -49,35 +47,40 @@ static void print_plan(const cJSON *plan, bool are_off)
 		             "know of are lost.\n");
 }
 
-/* Polls the status until the new voter set is in effect; the daemon reports no event for that. */
+struct opening {
+	double forced_before;
+	char why_not[ERROR_TEXT_BYTES];
+};
+
+static bool is_open(void *context, const struct status *status)
+{
+	struct opening *opening = context;
+
+	(void)snprintf(opening->why_not, sizeof opening->why_not, "%s", status->generation.text);
+	return status->generation.forced > opening->forced_before && status->generation.open;
+}
+
 static enum exit_code wait_until_open(const struct options *options, double forced_before)
 {
 	/* The new voters wait for two promises, which a role's own release makes long. */
 	enum { DEFAULT_WAIT_MS = 5 * 60 * 1000 };
-	const struct instant end =
-	    wait_deadline(options->has_timeout ? options->timeout : span_ms(DEFAULT_WAIT_MS));
+	struct opening opening = {.forced_before = forced_before};
+	struct await await = {.limit = options->has_timeout ? options->timeout
+	                                                    : span_ms(DEFAULT_WAIT_MS),
+	                      .context = &opening,
+	                      .watch = is_open};
+	struct error error;
 
-	for (;;) {
-		cJSON *status = NULL;
-		const enum exit_code result = client_status(options, &status);
-		const cJSON *generation = json_get(status, "generation");
-		const bool is_open = json_double(generation, "forced") > forced_before &&
-		                     json_is(generation, "open");
-		const bool is_late =
-		    result == EXIT_DONE && !is_open && !wait_again(end, ASK_AGAIN_MS);
-
-		if (is_open)
-			(void)printf("The new voter set is in effect. The other members get their "
-			             "votes back when they return.\n");
-		if (is_late)
-			(void)fprintf(stderr, "failoverd: %s: %s\n", ACTION,
-			              json_string(generation, "text",
-			                          "the new voter set is not stored on disk yet, so "
-			                          "it is not in effect: see the log"));
-		cJSON_Delete(status);
-		if (result != EXIT_DONE || is_open || is_late)
-			return is_late ? EXIT_REFUSED : result;
+	if (await_goals(options, &await, &error) == CODE_OK) {
+		(void)printf("The new voter set is in effect. The other members get their "
+		             "votes back when they return.\n");
+		return EXIT_DONE;
 	}
+	if (!await.is_expired)
+		return client_failed(ACTION, &error);
+	return command_fail(options, "%s",
+	                    text_or(opening.why_not, "the new voter set is not stored on disk yet, "
+	                                             "so it is not in effect: see the log"));
 }
 
 static struct control_request request_of(const struct options *options, const char *action)

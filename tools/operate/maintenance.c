@@ -10,8 +10,8 @@
 #include "config/print.h"
 #include "config/text.h"
 #include "daemon/base/wall_clock.h"
-#include "daemon/io/wait.h"
 #include "proto/wire/heartbeat.h"
+#include "tools/client/await.h"
 #include "tools/client/client.h"
 #include "tools/client/document.h"
 #include "tools/client/moment.h"
@@ -27,66 +27,53 @@ static const struct cli_option for_option = {.name = "--for",
                                              .check = option_check_limit};
 static const struct cli_option end_option = {.name = "--end", .help = "end the maintenance now"};
 
-/* The polling interval and the time limit while waiting for members to confirm a cluster
- * maintenance. They confirm with their next heartbeat, and the daemon reports no event for that. */
-enum { ASK_AGAIN_MS = 50, PATIENCE_MS = 5000 };
+/* The time limit for members to confirm a cluster maintenance, which they do with their next
+ * heartbeat. */
+constexpr int64_t PATIENCE_MS = 5000;
 
-/* Returns whether a reachable member has not yet confirmed the new maintenance state. */
-static bool is_late(const cJSON *member, bool disarmed)
+struct confirmations {
+	bool disarmed;
+	/* The members that are reachable and have not confirmed, and those that are unreachable.
+	 * The last report of the latter does not count, because it may be outdated. */
+	char late[MEMBERS_MAX * (NAME_BYTES + 1)], away[MEMBERS_MAX * (NAME_BYTES + 1)];
+};
+
+/* A passive witness is skipped, since it never learns of a maintenance. */
+static bool is_confirmed(void *context, const struct status *status)
 {
-	return turns_is_up(member) && json_is(member, "maintenance") != disarmed;
-}
+	struct confirmations *seen = context;
 
-/* Returns whether the member is unreachable and so cannot confirm now. Its last report does not
- * count, because it may be outdated. */
-static bool learns_later(const cJSON *member, bool disarmed)
-{
-	(void)disarmed;
-	return !turns_is_up(member);
-}
-
-/* Lists the names of the members for which `belongs` is true, and returns their number. A passive
- * witness is skipped, since it never learns of a maintenance. */
-static unsigned list_members(const cJSON *status, bool (*belongs)(const cJSON *, bool),
-                             bool disarmed, char *out, size_t size)
-{
-	const cJSON *member;
-	unsigned count = 0;
-
-	out[0] = '\0';
-	cJSON_ArrayForEach(member, json_get(status, "members"))
-	{
-		if (view_is_passive(member) || !belongs(member, disarmed))
+	seen->late[0] = seen->away[0] = '\0';
+	FOR_EACH (member, status->members) {
+		if (view_is_passive(member))
 			continue;
-		text_append(out, size, "%s%s", count > 0 ? ", " : "",
-		            json_string(member, "name", "?"));
-		count++;
+		if (!turns_is_up(member))
+			text_append_item(seen->away, sizeof seen->away, ", ", member->name);
+		else if (member->maintenance != seen->disarmed)
+			text_append_item(seen->late, sizeof seen->late, ", ", member->name);
 	}
-	return count;
+	return !status->starting && !text_is_set(seen->late);
 }
 
 static enum exit_code wait_for_others(const struct options *options, bool disarmed)
 {
-	const struct instant end = wait_deadline(span_ms(PATIENCE_MS));
-	cJSON *status = NULL;
-	enum exit_code result;
-	char names[512];
+	struct confirmations seen = {.disarmed = disarmed};
+	struct await await = {
+	    .limit = span_ms(PATIENCE_MS), .context = &seen, .watch = is_confirmed};
+	struct error error;
 
-	while ((result = client_status(options, &status)) == EXIT_DONE &&
-	       list_members(status, is_late, disarmed, names, sizeof names) > 0 &&
-	       wait_again(end, ASK_AGAIN_MS))
-		cJSON_Delete(status);
-	if (list_members(status, is_late, disarmed, names, sizeof names) > 0)
-		result = command_fail(options,
-		                      "the maintenance change was not confirmed by %s: is an older "
-		                      "version of failoverd running there?",
-		                      names);
-	else if (list_members(status, learns_later, disarmed, names, sizeof names) > 0)
+	if (await_goals(options, &await, &error) != CODE_OK && !await.is_expired)
+		return client_failed(options->command->name, &error);
+	if (text_is_set(seen.late))
+		return command_fail(options,
+		                    "the maintenance change was not confirmed by %s: is an older "
+		                    "version of failoverd running there?",
+		                    seen.late);
+	if (text_is_set(seen.away))
 		(void)printf(
 		    "members that are not reachable now, and will learn of the change later: %s\n",
-		    names);
-	cJSON_Delete(status);
-	return result;
+		    seen.away);
+	return EXIT_DONE;
 }
 
 static enum exit_code ask(const struct options *options, const struct control_request *request,

@@ -18,7 +18,7 @@ struct move_order {
 	 * there. */
 	bool returns;
 	/* If this is NULL, each phase is printed. Otherwise nothing is printed, and *outage is set
-	 * to the time from the start of the stop until the role is up; it is 0 if the role was
+	 * to the outage, as the daemon has measured it; it is 0 if the role was
 	 * already on the target or did not get there. */
 	struct span *outage;
 	/* If this is not NULL, nothing is printed on stdout, and the object receives the fields of

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "config/text.h"
+#include "daemon/base/cleanup.h"
 #include "daemon/io/wait.h"
 #include "tools/client/client.h"
 #include "tools/client/document.h"
@@ -14,10 +15,6 @@
 
 enum {
 	ASK_AGAIN_MS = 200,
-	POLL_EVERY_MS = 50,
-	/* A wait continues this long after a role was last seen starting or stopping, to bridge the
-	 * gap until the next role begins. */
-	GAP_MS = 1000,
 	REPORT_MS = 1000,
 };
 
@@ -31,8 +28,8 @@ void procedure_add_step(struct procedure *procedure, const char *node)
 
 void procedure_clear(struct procedure *procedure)
 {
-	cJSON_Delete(procedure->plan);
-	procedure->plan = NULL;
+	decode_free(procedure->plan);
+	procedure->plan = nullptr;
 }
 
 enum exit_code procedure_plan(struct procedure *procedure, const struct options *options,
@@ -45,25 +42,22 @@ enum exit_code procedure_plan(struct procedure *procedure, const struct options 
 	    .role = procedure->role,
 	    .node = procedure->target,
 	    .members = procedure->last != NULL ? procedure->steps : NULL};
+	cJSON *answer = nullptr;
+	const enum exit_code result = client_fetch(options, &request, &answer);
 
 	procedure_clear(procedure);
-	const enum exit_code result = client_fetch(options, &request, &procedure->plan);
-
-	if (result != EXIT_DONE || caller == NULL || json_is(procedure->plan, "ok"))
+	procedure->plan = what_if_take(answer);
+	if (result != EXIT_DONE || caller == nullptr || procedure->plan->ok)
 		return result;
-	command_note_failure(options, json_string(procedure->plan, "error", ""));
-	return client_print(caller, procedure->plan);
+	command_note_failure(options, procedure->plan->error);
+	return client_print(caller, answer);
 }
 
-static bool is_any_starting(const cJSON *status)
+static bool is_any_starting(const struct status *status)
 {
-	const cJSON *member;
-
-	cJSON_ArrayForEach(member, json_get(status, "members"))
-	{
-		if (json_is(member, "abstaining") || json_is(member, "relearning"))
+	FOR_EACH (member, status->members)
+		if (member->abstaining || member->relearning)
 			return true;
-	}
 	return false;
 }
 
@@ -79,11 +73,10 @@ enum exit_code procedure_plan_patiently(struct procedure *procedure, const struc
 	struct instant settled_at = wait_deadline(lag);
 
 	for (;;) {
-		cJSON *status = NULL;
+		[[gnu::cleanup(cleanup_status)]] struct status *status = nullptr;
 		enum exit_code result = client_status(options, &status);
 		const bool may_pass = procedure->is_unsettled || is_any_starting(status);
 
-		cJSON_Delete(status);
 		if (result == EXIT_DONE)
 			result = procedure_plan(procedure, options, caller);
 		if (may_pass)
@@ -96,12 +89,11 @@ enum exit_code procedure_plan_patiently(struct procedure *procedure, const struc
 
 bool procedure_can_pause(const struct options *options, const char *caller, const char *node)
 {
-	cJSON *status = NULL;
+	[[gnu::cleanup(cleanup_status)]] struct status *status = nullptr;
 	const bool is_known = client_status(options, &status) == EXIT_DONE;
-	const cJSON *member = json_named(json_get(status, "members"), node);
-	const bool cannot = json_is(member, "disk_fails") && !json_is(member, "paused");
+	const struct status_member *member = status_member_named(&status->members, node);
+	const bool cannot = member->disk_fails && !member->paused;
 
-	cJSON_Delete(status);
 	if (cannot)
 		(void)fprintf(stderr,
 		              "failoverd: %s: node %s cannot write its state file, so it cannot be "
@@ -110,78 +102,79 @@ bool procedure_can_pause(const struct options *options, const char *caller, cons
 	return is_known && !cannot;
 }
 
-bool procedure_moves(const cJSON *role)
+bool procedure_moves(const struct what_if_role *role)
 {
-	const char *owner = json_string(role, "owner", NULL);
-
-	return owner != NULL && !json_equals(role, "next", owner);
+	return text_is_set(role->owner) && strcmp(role->next, role->owner) != 0;
 }
 
-bool procedure_follows(const cJSON *roles, const cJSON *role, const char *leader)
+const struct what_if_role *procedure_role(const struct procedure *procedure)
 {
-	for (unsigned depth = 0; role != NULL && depth < ROLES_MAX; depth++) {
-		if (json_equals(role, "with", leader))
+	return what_if_role_named(&procedure->plan->roles, procedure->role);
+}
+
+bool procedure_follows(const struct status *status, const struct status_role *role,
+                       const char *leader)
+{
+	for (unsigned depth = 0; text_is_set(role->with) && depth < ROLES_MAX; depth++) {
+		if (strcmp(role->with, leader) == 0)
 			return true;
-		role = json_named(roles, json_string(role, "with", ""));
+		role = status_role_named(&status->roles, role->with);
 	}
 	return false;
 }
 
-static enum procedure_verdict judge_role(const struct procedure *procedure, const cJSON *role)
+static enum procedure_verdict judge_role(const struct procedure *procedure,
+                                         const struct what_if_role *role)
 {
-	const bool is_meant = procedure->role != NULL
-	                          ? json_equals(role, "name", procedure->role)
-	                          : json_equals(role, "owner", procedure->last) &&
-	                                json_string(role, "with", NULL) == NULL;
+	const bool is_meant =
+	    procedure->role != nullptr
+		? strcmp(role->name, procedure->role) == 0
+		: strcmp(role->owner, procedure->last) == 0 && !text_is_set(role->with);
 
-	if (json_is(role, "uncertain") && (is_meant || procedure_moves(role)))
+	if (role->uncertain && (is_meant || procedure_moves(role)))
 		return PROCEDURE_UNCERTAIN;
-	if (json_is(role, "writes_wait"))
+	if (role->writes_wait)
 		return PROCEDURE_STOPS;
-	if (procedure_moves(role) && json_is(role, "gives_way"))
+	if (procedure_moves(role) && role->gives_way)
 		return PROCEDURE_GIVES_WAY;
 	if (procedure_moves(role))
-		return json_string(role, "next", NULL) == NULL ? PROCEDURE_STOPS
-		                                               : PROCEDURE_HARMLESS;
-	return is_meant && !json_is(procedure->plan, "possible") ? PROCEDURE_REFUSED
-	                                                         : PROCEDURE_HARMLESS;
+		return text_is_set(role->next) ? PROCEDURE_HARMLESS : PROCEDURE_STOPS;
+	return is_meant && !procedure->plan->possible ? PROCEDURE_REFUSED : PROCEDURE_HARMLESS;
 }
 
 enum procedure_verdict procedure_judge(const struct procedure *procedure)
 {
 	enum procedure_verdict worst = PROCEDURE_HARMLESS;
-	const cJSON *role;
 
-	cJSON_ArrayForEach(role, json_get(procedure->plan, "roles"))
-	{
+	if (procedure->plan == nullptr)
+		return PROCEDURE_REFUSED;
+	FOR_EACH (role, procedure->plan->roles)
 		if (judge_role(procedure, role) > worst)
 			worst = judge_role(procedure, role);
-	}
-	return worst == PROCEDURE_UNCERTAIN || json_is(procedure->plan, "possible")
-	           ? worst
-	           : PROCEDURE_REFUSED;
+	return worst == PROCEDURE_UNCERTAIN || procedure->plan->possible ? worst
+	                                                                 : PROCEDURE_REFUSED;
 }
 
-static void print_role(const struct procedure *procedure, const cJSON *role, FILE *out)
+static void print_role(const struct procedure *procedure, const struct what_if_role *role,
+                       FILE *out)
 {
 	static const char *const words[] = {[PROCEDURE_GIVES_WAY] = "stops",
 	                                    [PROCEDURE_STOPS] = "stops",
 	                                    [PROCEDURE_UNCERTAIN] = "cannot tell",
 	                                    [PROCEDURE_REFUSED] = "stays"};
 	const enum procedure_verdict verdict = judge_role(procedure, role);
-	const char *name = json_string(role, "name", "?"),
-		   *reason = json_string(role, "reason", NULL);
 	const bool has_target = verdict == PROCEDURE_REFUSED &&
 	                        (procedure->target != NULL || (procedure->role && procedure->last));
 
 	if (verdict == PROCEDURE_HARMLESS)
-		(void)fprintf(out, "%s: %s\n", name, json_string(role, "next", "?"));
-	else if (reason != NULL)
-		(void)fprintf(out, "%s: %s: %s\n", name, words[verdict], reason);
+		(void)fprintf(out, "%s: %s\n", role->name, text_or(role->next, "?"));
+	else if (text_is_set(role->reason))
+		(void)fprintf(out, "%s: %s: %s\n", role->name, words[verdict], role->reason);
 	else
-		(void)fprintf(out, "%s: %s: %s acquire it; see `failoverd status %s`\n", name,
+		(void)fprintf(out, "%s: %s: %s acquire it; see `failoverd status %s`\n", role->name,
 		              words[verdict],
-		              has_target ? "the target node cannot" : "no other node can", name);
+		              has_target ? "the target node cannot" : "no other node can",
+		              role->name);
 	(void)fflush(out);
 }
 
@@ -189,16 +182,14 @@ unsigned procedure_print(const struct procedure *procedure, FILE *out)
 {
 	const bool is_refused = procedure_judge(procedure) == PROCEDURE_REFUSED;
 	unsigned count = 0;
-	const cJSON *role;
 
-	cJSON_ArrayForEach(role, json_get(procedure->plan, "roles"))
-	{
-		const bool starts = json_string(role, "owner", NULL) == NULL &&
-		                    json_string(role, "next", NULL) != NULL;
+	if (procedure->plan == nullptr)
+		return 0;
+	FOR_EACH (role, procedure->plan->roles) {
+		const bool starts = !text_is_set(role->owner) && text_is_set(role->next);
 
 		if (judge_role(procedure, role) < PROCEDURE_UNCERTAIN &&
-		    (is_refused ||
-		     !(starts || procedure_moves(role) || json_is(role, "writes_wait"))))
+		    (is_refused || !(starts || procedure_moves(role) || role->writes_wait)))
 			continue;
 		count++;
 		if (out != NULL)
@@ -209,27 +200,21 @@ unsigned procedure_print(const struct procedure *procedure, FILE *out)
 
 void procedure_explain(const struct procedure *procedure)
 {
-	const cJSON *role = json_named(json_get(procedure->plan, "roles"), procedure->role);
+	const struct what_if_role *role = procedure_role(procedure);
 
-	if (judge_role(procedure, role) == PROCEDURE_REFUSED &&
-	    json_string(role, "reason", NULL) != NULL)
+	if (judge_role(procedure, role) == PROCEDURE_REFUSED && text_is_set(role->reason))
 		print_role(procedure, role, stderr);
 }
 
-bool procedure_are_all_up(const cJSON *status, const char *except, bool says_why)
+bool procedure_are_all_up(const struct status *status, const char *except, bool says_why)
 {
-	const cJSON *member;
-
-	cJSON_ArrayForEach(member, json_get(status, "members"))
-	{
-		const char *name = json_string(member, "name", "?");
-
-		if (turns_is_up(member) || strcmp(name, except) == 0)
+	FOR_EACH (member, status->members) {
+		if (turns_is_up(member) || strcmp(member->name, except) == 0)
 			continue;
 		if (says_why)
 			(void)fprintf(stderr,
 			              "failoverd: roll: all members must be up, but %s is %s\n",
-			              name, json_string(member, "state", "?"));
+			              member->name, member->state_text);
 		return false;
 	}
 	return true;
@@ -237,126 +222,48 @@ bool procedure_are_all_up(const cJSON *status, const char *except, bool says_why
 
 /* --- waiting */
 
-/* Returns whether any role is starting or stopping, since the awaited role may wait for another. A
- * failed stop has no time limit, and does not count. */
-static bool is_any_under_way(const cJSON *status)
-{
-	const cJSON *role, *node;
+struct recovery {
+	const struct options *options;
+	const char *role;
+};
 
-	cJSON_ArrayForEach(role, json_get(status, "roles"))
-	{
-		cJSON_ArrayForEach(node, json_get(role, "nodes"))
-		{
-			if (!json_is(node, "may_still_run") &&
-			    (json_equals(node, "phase", "starting") ||
-			     json_equals(node, "phase", "stopping")))
-				return true;
-		}
-	}
+/* Starts the role while it has no owner. An unreachable node may be the owner, and during a
+ * maintenance its role must not move. */
+static bool recover(void *context, const struct status *status)
+{
+	const struct recovery *recovery = context;
+	const struct status_role *role = status_role_named(&status->roles, recovery->role);
+	const struct control_request start = {
+	    .action = "start", .role = recovery->role, .limit = recovery->options->timeout};
+	[[gnu::cleanup(cleanup_json)]] cJSON *answer = nullptr;
+
+	if (!status->maintenance.is_present || role->wanted != STATUS_ROLE_WANTED_STARTED ||
+	    role->progress.state == STATUS_ROLE_PROGRESS_STATE_DONE)
+		return true;
+	FOR_EACH (node, role->nodes)
+		if (!turns_is_up(status_member_named(&status->members, node->member)))
+			return true;
+	if (!text_is_set(role->owner))
+		(void)client_fetch(recovery->options, &start, &answer);
 	return false;
-}
-
-static bool has_failed_on(const cJSON *role, const char *name)
-{
-	return json_equals(view_node(role, name), "reason", "failed-here");
-}
-
-bool procedure_is_disarmed(const struct options *options)
-{
-	cJSON *status = NULL;
-	const bool is = client_status(options, &status) == EXIT_DONE &&
-	                cJSON_IsObject(json_get(status, "maintenance"));
-
-	cJSON_Delete(status);
-	return is;
-}
-
-/* Returns whether all nodes of the role are reachable. An unreachable node may be the owner, and
- * during maintenance its role must not move. */
-static bool are_all_heard(const cJSON *status, const cJSON *role)
-{
-	const cJSON *node;
-
-	cJSON_ArrayForEach(node, json_get(role, "nodes"))
-	{
-		if (!turns_is_up(
-			json_named(json_get(status, "members"), json_string(node, "member", ""))))
-			return false;
-	}
-	return true;
 }
 
 void procedure_recover(const struct options *options, const char *role)
 {
-	const struct instant end = wait_deadline(options->timeout);
+	struct recovery recovery = {options, role};
+	struct await await = {.limit = options->timeout, .context = &recovery, .watch = recover};
 
-	while (procedure_is_disarmed(options)) {
-		cJSON *status = NULL, *answer = NULL;
-		const bool is_known = client_status(options, &status) == EXIT_DONE;
-		const cJSON *seen = json_named(json_get(status, "roles"), role);
-		const bool is_over = !is_known || json_equals(seen, "phase", "up") ||
-		                     !json_equals(seen, "wanted", "started") ||
-		                     !are_all_heard(status, seen);
-		const struct control_request start = {
-		    .action = "start", .role = role, .limit = options->timeout};
-
-		if (!is_over && json_string(seen, "owner", NULL) == NULL)
-			(void)client_fetch(options, &start, &answer);
-		cJSON_Delete(answer);
-		cJSON_Delete(status);
-		if (is_over || !wait_again(end, ASK_AGAIN_MS))
-			return;
-	}
+	(void)await_goals(options, &await, &(struct error){});
 }
 
-enum exit_code procedure_await(const struct options *options, const char *role, const char *from,
-                               const char *to)
+enum exit_code procedure_await(const struct options *options, struct awaited goal)
 {
-	const struct instant end = wait_deadline(options->timeout);
-	struct instant busy_until = INSTANT_PAST;
+	struct await await = await_within_timeout(options);
+	struct error error;
 
-	for (;;) {
-		cJSON *status = NULL;
-		const enum exit_code result = client_status(options, &status);
-		const cJSON *seen = json_named(json_get(status, "roles"), role);
-		const bool is_up =
-		    json_equals(seen, "phase", "up") && !json_equals(seen, "owner", from);
-		const bool has_failed = has_failed_on(seen, to);
-
-		if (!options->has_timeout && is_any_under_way(status))
-			busy_until = wait_deadline(span_ms(GAP_MS));
-		cJSON_Delete(status);
-		if (result != EXIT_DONE || is_up)
-			return result;
-		if (!has_failed && wait_again(instant_later(end, busy_until), POLL_EVERY_MS))
-			continue;
-		command_complain(options, "move", "role %s %s %s; see `failoverd status %s`", role,
-		                 has_failed ? "has failed on" : "is not up on",
-		                 to != NULL ? to : "any node", role);
-		return EXIT_REFUSED;
-	}
-}
-
-enum exit_code procedure_await_release(const struct options *options, const char *role,
-                                       const char *node)
-{
-	const struct instant end = wait_deadline(options->timeout);
-	struct instant busy_until = INSTANT_PAST;
-
-	do {
-		cJSON *status = NULL;
-		const enum exit_code result = client_status(options, &status);
-		const cJSON *seen = json_named(json_get(status, "roles"), role);
-		const bool is_down = json_equals(view_node(seen, node), "phase", "down");
-
-		if (!options->has_timeout && is_any_under_way(status))
-			busy_until = wait_deadline(span_ms(GAP_MS));
-		cJSON_Delete(status);
-		if (result != EXIT_DONE || is_down)
-			return result;
-	} while (wait_again(instant_later(end, busy_until), POLL_EVERY_MS));
-	command_complain(options, "move",
-	                 "role %s has not stopped on %s in time; see `failoverd status %s`", role,
-	                 node, role);
-	return EXIT_REFUSED;
+	await.goals = &goal;
+	await.count = 1;
+	return await_goals(options, &await, &error) == CODE_OK
+	           ? EXIT_DONE
+	           : await_complain(options, "move", &await, goal.role, &error);
 }

@@ -5,11 +5,12 @@
  */
 #pragma once
 
-#include <cjson/cJSON.h>
 #include <stdio.h>
 
 #include "daemon/main/options.h"
 #include "proto/base/limits.h"
+#include "tools/client/await.h"
+#include "tools/what_if_types.h"
 
 /* A planned move of a role, or a drain of nodes. Zero it before use, and call procedure_clear
  * afterwards. */
@@ -22,7 +23,7 @@ struct procedure {
 	const char *last;  /* the last node in `steps`; points into that string */
 	bool is_unsettled; /* a node was just resumed or gave a role up, and may not be ready yet */
 	bool loses_last;   /* plan for the failure of the last member after it has been drained */
-	cJSON *plan;       /* owned */
+	struct what_if *plan; /* owned; nullptr until a plan is fetched */
 };
 
 /* The verdicts on a plan, in order of increasing severity. */
@@ -48,9 +49,12 @@ enum exit_code procedure_plan_patiently(struct procedure *procedure, const struc
                                         const char *caller);
 enum procedure_verdict procedure_judge(const struct procedure *procedure);
 /* Whether this role of a plan leaves its owner, for another node or for none. */
-bool procedure_moves(const cJSON *role);
-/* Whether `role`, one of the `roles` of a plan or a status, follows `leader`, even indirectly. */
-bool procedure_follows(const cJSON *roles, const cJSON *role, const char *leader);
+bool procedure_moves(const struct what_if_role *role);
+/* Returns the plan's entry for the role that moves. */
+const struct what_if_role *procedure_role(const struct procedure *procedure);
+/* Whether the role follows `leader`, even indirectly. */
+bool procedure_follows(const struct status *status, const struct status_role *role,
+                       const char *leader);
 /* Prints a line for each role that moves, starts or stops; for a refused plan, a line for each role
  * that cannot move. Returns the number of lines. If `out` is NULL, only counts them. */
 unsigned procedure_print(const struct procedure *procedure, FILE *out);
@@ -64,20 +68,11 @@ void procedure_explain(const struct procedure *procedure);
 
 /* Returns whether every member in `status` other than `except` is up. If not, and `says_why` is
  * set, prints the state of the first such member as the reason why a roll cannot continue. */
-bool procedure_are_all_up(const cJSON *status, const char *except, bool says_why);
-/* Returns whether failover is suspended. Returns false if the daemon does not answer. */
-bool procedure_is_disarmed(const struct options *options);
+bool procedure_are_all_up(const struct status *status, const char *except, bool says_why);
 /* Recovers a role that has failed on the target of a move. In a disarmed cluster no other node
  * would take the role, so it is started as by `failoverd start`. Blocks for at most
  * options->timeout. */
 void procedure_recover(const struct options *options, const char *role);
 
-/* Waits until the role is up on a node other than `from`, or on any node if `from` is NULL. Fails
- * with a message as soon as the role has failed on `to`, unless that is NULL, or after
- * options->timeout. The default timeout does not expire while a role is starting or stopping. */
-enum exit_code procedure_await(const struct options *options, const char *role, const char *from,
-                               const char *to);
-/* Waits until `node` has released the role. Fails with a message after options->timeout; the
- * default timeout does not expire while a role is starting or stopping. */
-enum exit_code procedure_await_release(const struct options *options, const char *role,
-                                       const char *node);
+/* Waits for one goal within --timeout, and prints a message if it is not reached. */
+enum exit_code procedure_await(const struct options *options, struct awaited goal);

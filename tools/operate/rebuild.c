@@ -3,35 +3,36 @@
  * `failoverd rebuild` replaces the copy on one node with a new copy of the primary's data.
  */
 #include <stdio.h>
+#include <string.h>
 
 #include "tools/client/document.h"
 #include "tools/client/prompt.h"
 #include "tools/operate/copies.h"
 
-static int count_other_current_copies(const cJSON *role, const char *node)
+static int count_other_current_copies(const struct status_role *role, const char *node)
 {
-	const cJSON *copy;
 	int count = 0;
 
-	cJSON_ArrayForEach(copy, copies_of(role))
-	{
-		count += !json_equals(copy, "member", node) && copy_is_well(copy);
+	FOR_EACH (copy, role->replication.copies) {
+		count += strcmp(copy->member, node) != 0 && copy_is_well(copy);
 	}
 	return count;
 }
 
 /* Asks for confirmation before a working replica is discarded. Only that has a cost; the daemon
  * refuses all other mistakes. */
-static enum exit_code confirm(const struct options *options, const cJSON *role, const char *node)
+static enum exit_code confirm(const struct options *options, const struct status_role *role,
+                              const char *node)
 {
-	const cJSON *copy = copy_on(role, node), *replication = json_get(role, "replication");
-	const char *name = json_string(role, "name", "?");
+	const struct status_role_replication_copy *copy = copy_on(role, node);
+	const struct status_role_replication *replication = &role->replication;
+	const char *name = role->name;
 	const int others = count_other_current_copies(role, node);
 
-	if (!copy_is_well(copy) || json_equals(copy, "state", "primary") || others == 0)
+	if (!copy_is_well(copy) || copy->state == STATUS_ROLE_REPLICATION_COPY_STATE_PRIMARY ||
+	    others == 0)
 		return EXIT_DONE;
-	if (others < json_double(replication, "min_copies") && !json_is(replication, "async") &&
-	    !options->force)
+	if (others < replication->min_copies && !replication->async && !options->force)
 		return command_fail(
 		    options,
 		    "writes to role %s would wait for the whole rebuild, since too few copies of "
@@ -50,12 +51,11 @@ static enum exit_code confirm(const struct options *options, const cJSON *role, 
 static enum exit_code run_rebuild(const struct options *options)
 {
 	const char *name = options->operands[0], *node = options->operands[1];
-	cJSON *status = NULL;
+	[[gnu::cleanup(cleanup_status)]] struct status *status = nullptr;
 	enum exit_code result = client_status(options, &status);
 
 	if (result == EXIT_DONE)
-		result = confirm(options, json_named(json_get(status, "roles"), name), node);
-	cJSON_Delete(status);
+		result = confirm(options, status_role_named(&status->roles, name), node);
 	if (result == EXIT_DONE)
 		result = copies_command(options, "rebuild", name, node);
 	return result == EXIT_DONE ? copies_await(options, name, node) : result;

@@ -225,7 +225,7 @@ static enum code port_watch_open(struct port_watch **watch, const char *text, st
 struct rehearsal {
 	const struct options *options;
 	const char *role;
-	cJSON *status;      /* owned; the status at the start of the rehearsal */
+	struct status *status; /* owned; the status at the start of the rehearsal */
 	uint64_t displaced; /* a bit for each role that has to give way, by its index in `status` */
 	char home[NAME_BYTES];
 	char nodes[MEMBERS_MAX][NAME_BYTES]; /* the role's other nodes, in configuration order */
@@ -245,25 +245,23 @@ static void refuse(const char *role, const char *why, const char *more)
 static enum exit_code find_nodes(struct rehearsal *rehearsal)
 {
 	enum exit_code result = client_status(rehearsal->options, &rehearsal->status);
-	const cJSON *role = json_named(json_get(rehearsal->status, "roles"), rehearsal->role),
-		    *node;
-	const char *owner = json_string(role, "owner", NULL);
+	const struct status_role *role =
+	    status_role_named(&rehearsal->status->roles, rehearsal->role);
 
-	if (result == EXIT_DONE && role == NULL) {
+	if (result == EXIT_DONE && !role->is_present) {
 		refuse(rehearsal->role, "unknown role", "; `failoverd status` lists the roles");
 		result = EXIT_REFUSED;
-	} else if (result == EXIT_DONE && !json_is(json_get(rehearsal->status, "quorum"), "seen")) {
+	} else if (result == EXIT_DONE && !rehearsal->status->quorum.seen) {
 		refuse(rehearsal->role, "this member has no quorum, so the role cannot be moved",
 		       "; see `failoverd status`");
 		result = EXIT_REFUSED;
-	} else if (result == EXIT_DONE && (owner == NULL || !json_equals(role, "phase", "up"))) {
+	} else if (result == EXIT_DONE && role->phase != STATUS_ROLE_PHASE_UP) {
 		refuse(rehearsal->role, "the role is not up, so its moves cannot be rehearsed", "");
 		result = EXIT_REFUSED;
 	}
-	(void)snprintf(rehearsal->home, NAME_BYTES, "%s", owner == NULL ? "" : owner);
-	cJSON_ArrayForEach(node, json_get(role, "nodes"))
-	{
-		const char *name = json_string(node, "member", "");
+	(void)snprintf(rehearsal->home, NAME_BYTES, "%s", role->owner);
+	FOR_EACH (node, role->nodes) {
+		const char *name = node->member;
 
 		if (strcmp(name, rehearsal->home) != 0 && rehearsal->count < MEMBERS_MAX)
 			(void)snprintf(rehearsal->nodes[rehearsal->count++], NAME_BYTES, "%s",
@@ -278,16 +276,15 @@ static enum exit_code find_nodes(struct rehearsal *rehearsal)
 
 static void refuse_step(const struct rehearsal *rehearsal, const struct procedure *procedure)
 {
-	const cJSON *role = json_named(json_get(rehearsal->status, "roles"), rehearsal->role),
-		    *node;
+	const struct status_role *role =
+	    status_role_named(&rehearsal->status->roles, rehearsal->role);
 
 	refuse(rehearsal->role, "the rehearsal is refused because of the role's move to ",
 	       procedure->last);
 	(void)procedure_print(procedure, stderr);
-	cJSON_ArrayForEach(node, json_get(role, "nodes"))
-	{
-		if (json_equals(node, "member", procedure->last) && !json_is(node, "ready"))
-			refuse(procedure->last, "not ready: ", json_string(node, "reason", "?"));
+	FOR_EACH (node, role->nodes) {
+		if (strcmp(node->member, procedure->last) == 0 && !node->ready)
+			refuse(procedure->last, "not ready: ", text_or(node->reason, "?"));
 	}
 }
 
@@ -295,15 +292,11 @@ static void refuse_step(const struct rehearsal *rehearsal, const struct procedur
  * leaders. */
 static void note_displaced(struct rehearsal *rehearsal, const struct procedure *procedure)
 {
-	const cJSON *role;
+	FOR_EACH (role, procedure->plan->roles) {
+		const int place = role_order_place(rehearsal->status, role->name);
 
-	cJSON_ArrayForEach(role, json_get(procedure->plan, "roles"))
-	{
-		const int place =
-		    role_order_place(rehearsal->status, json_string(role, "name", ""));
-
-		if (procedure_moves(role) && json_string(role, "with", NULL) == NULL &&
-		    !json_equals(role, "name", rehearsal->role) && place < ROLES_MAX)
+		if (procedure_moves(role) && !text_is_set(role->with) &&
+		    strcmp(role->name, rehearsal->role) != 0 && place < ROLES_MAX)
 			rehearsal->displaced |= UINT64_C(1) << place;
 	}
 }
@@ -351,11 +344,11 @@ static enum exit_code go(struct rehearsal *rehearsal, const char *to)
 	const char *from = rehearsal->at;
 	struct span outage = {0};
 	struct error error;
-	const cJSON *before = json_named(json_get(rehearsal->status, "roles"), rehearsal->role);
+	const struct status_role *before =
+	    status_role_named(&rehearsal->status->roles, rehearsal->role);
 	const struct move_order order = {.role = rehearsal->role,
 	                                 .target = to,
-	                                 .returns =
-	                                     to == rehearsal->home && !json_is(before, "placed"),
+	                                 .returns = to == rehearsal->home && !before->placed,
 	                                 .outage = &outage};
 	enum exit_code result = await_node(rehearsal, to);
 
@@ -390,13 +383,12 @@ static enum exit_code return_displaced(const struct rehearsal *rehearsal)
 {
 	enum exit_code result = EXIT_DONE;
 
-	for (int place = 0; place < ROLES_MAX; place++) {
-		const cJSON *role = cJSON_GetArrayItem(json_get(rehearsal->status, "roles"), place);
-		const char *name = json_string(role, "name", "?"),
-			   *owner = json_string(role, "owner", NULL);
+	for (size_t place = 0; place < rehearsal->status->roles.count && place < ROLES_MAX;
+	     place++) {
+		const struct status_role *role = &rehearsal->status->roles.at[place];
 
-		if ((rehearsal->displaced >> place & 1) != 0 && owner != NULL &&
-		    move_back(rehearsal->options, name, owner, json_is(role, "placed")) !=
+		if ((rehearsal->displaced >> place & 1) != 0 && text_is_set(role->owner) &&
+		    move_back(rehearsal->options, role->name, role->owner, role->placed) !=
 		        EXIT_DONE)
 			result = EXIT_REFUSED;
 	}
@@ -452,7 +444,7 @@ static enum exit_code run_rehearse(const struct options *options)
 	if (result == EXIT_DONE)
 		result = tour(&rehearsal);
 	port_watch_close(rehearsal.watch);
-	cJSON_Delete(rehearsal.status);
+	decode_free(rehearsal.status);
 	if (result == EXIT_DONE)
 		result = keep(&rehearsal);
 	if (result == EXIT_DONE)

@@ -28,7 +28,7 @@ static bool names_copies(const struct options *options)
 }
 
 /* Carries out the restart. `role` is NULL unless the command acts on the role's data copies. */
-static enum exit_code restart(const struct options *options, const cJSON *role)
+static enum exit_code restart(const struct options *options, const struct status_role *role)
 {
 	const char *node = option_text(options, &copy_option);
 	const struct control_request request = {.action = "restart",
@@ -41,7 +41,7 @@ static enum exit_code restart(const struct options *options, const cJSON *role)
 		                    request.role);
 	if (role == NULL)
 		return request.reloads ? client_request(options, &request)
-		                       : submit_and_watch(options, &request, GOAL_NONE);
+		                       : submit_and_watch(options, &request);
 	if (request.reloads)
 		return reload_copies(options, role, node);
 	return node != NULL ? restart_copy(options, role, node) : restart_all_copies(options, role);
@@ -50,8 +50,7 @@ static enum exit_code restart(const struct options *options, const cJSON *role)
 static enum exit_code run_restart(const struct options *options)
 {
 	struct options own = *options;
-	enum exit_code result = EXIT_DONE;
-	cJSON *status = NULL;
+	[[gnu::cleanup(cleanup_status)]] struct status *status = nullptr;
 
 	own.timeout = option_span(options, &timeout_option);
 	own.has_timeout = option_is_set(options, &timeout_option);
@@ -60,13 +59,14 @@ static enum exit_code run_restart(const struct options *options)
 	if (options->dry_run && (names_copies(options) || option_is_set(options, &reload_option)))
 		return command_misused(
 		    options, "--dry-run cannot be combined with --reload, --copy or --all-copies");
-	if (names_copies(options) || option_is_set(options, &reload_option))
-		result = client_status(&own, &status);
-	if (result == EXIT_DONE)
-		result = restart(&own, restart_find_replicated(status, options->operands[0],
-		                                               names_copies(options)));
-	cJSON_Delete(status);
-	return result;
+	if (!names_copies(options) && !option_is_set(options, &reload_option))
+		return restart(&own, nullptr);
+	const enum exit_code result = client_status(&own, &status);
+
+	return result == EXIT_DONE
+	           ? restart(&own, restart_find_replicated(status, options->operands[0],
+	                                                   names_copies(options)))
+	           : result;
 }
 
 const struct subcommand command_restart = {

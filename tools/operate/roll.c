@@ -21,6 +21,7 @@
 #include "tools/client/transport.h"
 #include "tools/client/turns.h"
 #include "tools/commands.h"
+#include "tools/facts_types.h"
 #include "tools/operate/copies.h"
 #include "tools/operate/procedure.h"
 
@@ -288,35 +289,33 @@ static bool may_be_silent(const struct search *search, const char *name)
 	return strcmp(name, search->absent) == 0 || turns_is_listed(search->without, name);
 }
 
-static enum monitor_finding judge(struct search *search, const cJSON *member, unsigned place)
+static enum monitor_finding judge(struct search *search, const struct gathered_member *member,
+                                  unsigned place)
 {
-	const cJSON *document = json_get(member, "document");
-	const double made_ms = json_double(document, "uptime_ms") + 1;
+	[[gnu::cleanup(cleanup_facts)]] struct facts *facts = facts_read(member->document);
+	const double made_ms = facts->uptime_ms + 1;
 
-	if (document == NULL)
-		return may_be_silent(search, json_string(member, "name", "?")) ? ALONE : UNKNOWN;
+	if (!facts->is_present)
+		return may_be_silent(search, member->name) ? ALONE : UNKNOWN;
 	if (search->first_ms[place] == 0)
 		search->first_ms[place] = made_ms;
 	if (search->first_ms[place] == made_ms)
 		return UNKNOWN;
-	return json_is(document, "rolls") ? RIVAL : ALONE;
+	return facts->rolls ? RIVAL : ALONE;
 }
 
-static enum monitor_finding examine(struct search *search, const cJSON *found)
+static enum monitor_finding examine(struct search *search, const struct gathered *found)
 {
-	const char *self = json_string(found, "self", "");
-	enum monitor_finding worst = found == NULL ? UNKNOWN : ALONE;
+	enum monitor_finding worst = found->is_present ? ALONE : UNKNOWN;
 	bool is_before_us = true;
 	unsigned place = 0;
-	const cJSON *member;
 
 	(void)snprintf(search->name, sizeof search->name, "%s", "the daemon here");
-	cJSON_ArrayForEach(member, json_get(found, "members"))
-	{
-		const char *name = json_string(member, "name", "?");
+	FOR_EACH (member, found->members) {
+		const char *name = member->name;
 		enum monitor_finding finding = ALONE;
 
-		if (strcmp(name, self) == 0)
+		if (strcmp(name, found->self) == 0)
 			is_before_us = false;
 		else if (place < MEMBERS_MAX)
 			finding = judge(search, member, place);
@@ -345,12 +344,11 @@ static bool roll_is_alone(const struct options *options, const char *absent, boo
 	enum monitor_finding finding;
 
 	do {
-		cJSON *found = NULL;
+		[[gnu::cleanup(cleanup_gathered)]] struct gathered *found = nullptr;
 		struct error error;
 
 		(void)gather_quietly(options->run_dir, &question, &found, &error);
 		finding = examine(&search, found);
-		cJSON_Delete(found);
 		if (finding == ALONE)
 			return true;
 	} while ((finding != RIVAL_BEFORE_US || has_begun) && wait_again(end, RIVAL_POLL_MS));
@@ -382,15 +380,13 @@ struct roll {
 
 /* Returns whether all members are healthy. `except` names a member whose turn was interrupted and
  * which is to be repaired, or is "". If `says_why` is set, prints the first problem. */
-static bool is_well(const cJSON *status, const char *except, bool says_why)
+static bool is_well(const struct status *status, const char *except, bool says_why)
 {
-	const cJSON *problem = cJSON_GetArrayItem(json_get(status, "problems"), 0);
-
-	if (except[0] == '\0' && !json_is(status, "healthy")) {
+	if (except[0] == '\0' && !status->healthy) {
 		if (says_why)
 			(void)fprintf(stderr, "failoverd: roll: %s\n",
-			              problem == NULL ? "not healthy"
-			                              : cJSON_GetStringValue(problem));
+			              status->problems.count > 0 ? status->problems.at[0]
+			                                         : "not healthy");
 		return false;
 	}
 	return procedure_are_all_up(status, except, says_why);
@@ -407,18 +403,15 @@ static enum exit_code fail(const struct error *error)
 	return EXIT_REFUSED;
 }
 
-static enum exit_code read_progress(struct roll *roll, const cJSON *status)
+static enum exit_code read_progress(struct roll *roll, const struct status *status)
 {
 	char names[MEMBERS_MAX][NAME_BYTES];
 	unsigned count = 0;
-	const cJSON *member;
 	struct error error;
 
-	cJSON_ArrayForEach(member, json_get(status, "members"))
-	{
+	FOR_EACH (member, status->members) {
 		if (count < MEMBERS_MAX)
-			(void)snprintf(names[count++], NAME_BYTES, "%s",
-			               json_string(member, "name", "?"));
+			(void)snprintf(names[count++], NAME_BYTES, "%s", member->name);
 	}
 	/* A dry run continues if it cannot read the progress file: all users may see the order. */
 	if (roll_progress_read(&roll->progress, roll->options, names, count, &error) == CODE_OK ||
@@ -429,26 +422,24 @@ static enum exit_code read_progress(struct roll *roll, const cJSON *status)
 
 static enum exit_code plan(struct roll *roll)
 {
-	cJSON *status = NULL;
+	[[gnu::cleanup(cleanup_status)]] struct status *status = nullptr;
 	enum exit_code result = client_status(roll->options, &status);
-	const cJSON *member;
 
 	if (result == EXIT_DONE)
 		result = read_progress(roll, status);
 	if (result == EXIT_DONE && !is_well(status, roll->progress.turn, true))
 		result = EXIT_REFUSED;
-	cJSON_ArrayForEach(member, json_get(status, "members"))
-	{
-		const char *name = json_string(member, "name", "?");
+	FOR_EACH (member, status->members) {
+		const char *name = member->name;
 
 		if (!view_is_passive(member))
-			turns_add(&roll->turns, status, name, json_equals(member, "kind", "node"));
+			turns_add(&roll->turns, status, name,
+			          member->kind == STATUS_MEMBER_KIND_NODE);
 	}
 	if (result == EXIT_DONE &&
 	    !turns_leave_out(&roll->turns, status, "roll", roll->options->without))
 		result = EXIT_REFUSED;
 	turns_put_first(&roll->turns, roll->progress.turn);
-	cJSON_Delete(status);
 	return result;
 }
 
@@ -468,29 +459,43 @@ static bool run(const struct options *options, const char *member)
 
 /* --- one member */
 
+struct health_watch {
+	bool is_paused;
+	double incarnation;
+	struct instant settled_at;
+};
+
+static bool has_settled(void *context, const struct status *status)
+{
+	struct health_watch *watch = context;
+	const bool well = is_well(status, "", false) ||
+	                  (watch->is_paused && procedure_are_all_up(status, "", false) &&
+	                   status->only_giving_way);
+
+	if (!well || status->incarnation != watch->incarnation)
+		watch->settled_at = INSTANT_NEVER;
+	if (well)
+		watch->settled_at =
+		    instant_earlier(watch->settled_at, wait_deadline(span_ms(SETTLED_MS)));
+	watch->incarnation = status->incarnation;
+	return instant_reached(platform_now(), watch->settled_at);
+}
+
 /* Waits until all members have been healthy for SETTLED_MS. While `member` is paused, roles that
  * give way to a higher priority may be down. This host's daemon may restart meanwhile. */
 static bool wait_until_well(const struct options *options, const char *member, bool is_paused)
 {
-	const struct instant end = wait_deadline(options->timeout);
-	struct instant settled_at = INSTANT_NEVER;
+	struct health_watch watch = {.is_paused = is_paused, .settled_at = INSTANT_NEVER};
+	struct await await = {.limit = options->timeout,
+	                      .outlasts_daemon = true,
+	                      .context = &watch,
+	                      .watch = has_settled};
+	struct error error;
 
-	do {
-		const struct control_request request = {.action = "status"};
-		cJSON *status = NULL;
-		struct error error;
-		const bool well = client_query(options->run_dir, span_ms(ASK_AGAIN_MS), &request,
-		                               &status, &error) == CODE_OK &&
-		                  (is_well(status, "", false) ||
-		                   (is_paused && procedure_are_all_up(status, "", false) &&
-		                    json_is(status, "only_giving_way")));
-
-		cJSON_Delete(status);
-		settled_at = well ? instant_earlier(settled_at, wait_deadline(span_ms(SETTLED_MS)))
-		                  : INSTANT_NEVER;
-		if (instant_reached(platform_now(), settled_at))
-			return true;
-	} while (wait_again(end, ASK_AGAIN_MS));
+	if (await_goals(options, &await, &error) == CODE_OK)
+		return true;
+	if (!await.is_expired)
+		(void)client_failed("roll", &error);
 	(void)fprintf(stderr,
 	              "failoverd: roll: not all members are healthy again after the command for "
 	              "%s; see `failoverd status`\n",
@@ -504,7 +509,7 @@ static void find_lack(const struct options *options, const char *member, char ou
 	const struct gather_question question = {"roll", "facts", member, span_ms(FACTS_MS)};
 	const struct span limit =
 	    options->timeout.ns < span_ms(CHECK_MS).ns ? options->timeout : span_ms(CHECK_MS);
-	cJSON *found = NULL;
+	[[gnu::cleanup(cleanup_gathered)]] struct gathered *found = nullptr;
 	struct error error;
 
 	if (gather_refresh(options->run_dir, member, limit, &error) != CODE_OK ||
@@ -512,15 +517,12 @@ static void find_lack(const struct options *options, const char *member, char ou
 		(void)snprintf(out, LACK_BYTES, "%.*s", LACK_BYTES - 1, error.text);
 		return;
 	}
-	const cJSON *answer = json_named(json_get(found, "members"), member);
-	const cJSON *facts = json_get(answer, "document");
-	const cJSON *lack = cJSON_GetArrayItem(json_get(json_get(facts, "check"), "missing"), 0);
+	const struct gathered_member *answer = gathered_member_named(&found->members, member);
+	[[gnu::cleanup(cleanup_facts)]] struct facts *facts = facts_read(answer->document);
+	const struct text_list *lacks =
+	    facts->check.missing.count > 0 ? &facts->check.missing : &facts->unfit;
 
-	if (lack == NULL)
-		lack = cJSON_GetArrayItem(json_get(facts, "unfit"), 0);
-	(void)snprintf(out, LACK_BYTES, "%s",
-	               cJSON_IsString(lack) ? lack->valuestring : json_string(answer, "error", ""));
-	cJSON_Delete(found);
+	(void)snprintf(out, LACK_BYTES, "%s", lacks->count > 0 ? lacks->at[0] : answer->error);
 }
 
 /* Waits until the member passes its host check. A command that breaks a standby's services does not
@@ -574,16 +576,14 @@ static bool drain(const struct member_turn *turn, const struct options *one)
  * down. Another member may have failed during the drain, or be under maintenance. */
 static bool are_others_there(const struct roll *roll, const struct member_turn *turn)
 {
-	cJSON *status = NULL;
-	const cJSON *member;
+	[[gnu::cleanup(cleanup_status)]] struct status *status = nullptr;
 	bool is_so =
 	    client_status(roll->options, &status) == EXIT_DONE && is_well(status, turn->name, true);
 
-	cJSON_ArrayForEach(member, json_get(status, "members"))
-	{
-		const char *name = json_string(member, "name", "?");
+	FOR_EACH (member, status->members) {
+		const char *name = member->name;
 
-		if (!is_so || !json_is(member, "paused") || strcmp(name, turn->name) == 0)
+		if (!is_so || !member->paused || strcmp(name, turn->name) == 0)
 			continue;
 		(void)fprintf(stderr,
 		              "failoverd: roll: %s is paused: is it being worked on? If not, "
@@ -591,7 +591,6 @@ static bool are_others_there(const struct roll *roll, const struct member_turn *
 		              name, name);
 		is_so = false;
 	}
-	cJSON_Delete(status);
 	return is_so;
 }
 
@@ -653,11 +652,9 @@ static bool prepare(struct roll *roll, const struct member_turn *turn, const str
 /* Waits until the roles that had to give way are up again, before the next turn. */
 static enum exit_code await_return(const struct options *options, const char *member)
 {
-	cJSON *status = NULL;
-	const bool is_healthy =
-	    client_status(options, &status) == EXIT_DONE && json_is(status, "healthy");
+	[[gnu::cleanup(cleanup_status)]] struct status *status = nullptr;
+	const bool is_healthy = client_status(options, &status) == EXIT_DONE && status->healthy;
 
-	cJSON_Delete(status);
 	return is_healthy || wait_until_well(options, member, false) ? EXIT_DONE : EXIT_REFUSED;
 }
 

@@ -6,14 +6,14 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/io/wait.h"
+#include "daemon/platform/platform.h"
 #include "tools/client/document.h"
 #include "tools/client/prompt.h"
 #include "tools/client/turns.h"
 #include "tools/operate/copies.h"
 #include "tools/operate/procedure.h"
 
-enum { POLL_EVERY_MS = 100, PATIENCE_MS = 3000 };
+enum { PATIENCE_MS = 3000 };
 
 static const struct cli_option loss_option = {
     .name = "--accept-data-loss",
@@ -21,31 +21,30 @@ static const struct cli_option loss_option = {
 
 /* Checks that there is a quorum and that the target is reachable, since only the target can answer.
  * Unknown names are left for the daemon to refuse. */
-static enum exit_code check_target(const struct options *options, const cJSON *status,
+static enum exit_code check_target(const struct options *options, const struct status *status,
                                    const char *node)
 {
-	const cJSON *member = json_named(json_get(status, "members"), node);
+	const struct status_member *member = status_member_named(&status->members, node);
 
-	if (!json_is(json_get(status, "quorum"), "seen"))
+	if (!status->quorum.seen)
 		return command_fail(options, "refused: there is no quorum here, so nothing was "
 		                             "changed; see `failoverd status`");
-	if (json_equals(member, "kind", "node") && !turns_is_up(member))
+	if (member->kind == STATUS_MEMBER_KIND_NODE && !turns_is_up(member))
 		return command_fail(options, "node %s is unreachable; nothing was changed", node);
 	return EXIT_DONE;
 }
 
 /* --- accepting a loss */
 
-static void print_loss(const cJSON *copy, const char *node)
+static void print_loss(const struct status_role_replication_copy *copy, const char *node)
 {
-	const char *name = json_string(copy, "member", "?");
+	const char *name = copy->member;
 	const bool is_target = strcmp(name, node) == 0;
 
-	(void)printf("%s is %s", name, json_string(copy, "text", "?"));
-	if (cJSON_IsNumber(json_get(copy, "position")))
-		(void)printf("; last known replication position %.0f",
-		             json_double(copy, "position"));
-	if (is_target && json_equals(copy, "reason", "empty"))
+	(void)printf("%s is %s", name, copy->text);
+	if (copy->position.is_known)
+		(void)printf("; last known replication position %.0f", copy->position.value);
+	if (is_target && strcmp(copy->reason, "empty") == 0)
 		(void)printf("\n"
 		             "  ALL DATA IS LOST: that node has no data, so the role begins again "
 		             "with none\n");
@@ -60,34 +59,38 @@ static void print_loss(const cJSON *copy, const char *node)
 		    node);
 }
 
-enum exit_code seed_again(const struct options *options, const cJSON *status)
+enum exit_code seed_again(const struct options *options, const struct status *status)
 {
 	const char *name = options->operands[0], *node = options->operands[1];
-	const cJSON *role = json_named(json_get(status, "roles"), name), *copy;
+	const struct status_role *role = status_role_named(&status->roles, name);
 	enum exit_code result = check_target(options, status, node);
 
 	if (result != EXIT_DONE)
 		return result;
-	if (view_node(role, node) == NULL)
+	if (!view_node(role, node)->is_present)
 		return command_fail(options, "%s is not among the nodes of role %s", node, name);
-	cJSON_ArrayForEach(copy, copies_of(role)) print_loss(copy, node);
+	FOR_EACH (copy, role->replication.copies)
+		print_loss(copy, node);
 	(void)fflush(stdout);
 	if (options->dry_run)
 		return EXIT_DONE;
 	if (!prompt_confirm("Accept the loss?"))
 		return EXIT_REFUSED;
+	const struct awaited goal = {
+	    .kind = GOAL_UP, .role = name, .node = node, .since = platform_now()};
+
 	result = copies_command(options, options->force ? "reseed-blank" : "reseed", name, node);
 	return result == EXIT_DONE && option_is_set(options, &option_wait)
-	           ? procedure_await(options, name, NULL, node)
+	           ? procedure_await(options, goal)
 	           : result;
 }
 
 /* --- the first copy */
 
-static void print_fate(const cJSON *copy, const char *node)
+static void print_fate(const struct status_role_replication_copy *copy, const char *node)
 {
-	const char *name = json_string(copy, "member", "?");
-	const bool is_empty = json_equals(copy, "reason", "empty");
+	const char *name = copy->member;
+	const bool is_empty = strcmp(copy->reason, "empty") == 0;
 
 	if (strcmp(name, node) == 0)
 		(void)printf("%s: %s\n", name,
@@ -100,64 +103,62 @@ static void print_fate(const cJSON *copy, const char *node)
 }
 
 /* Whether the copy on a node other than `except` has, or may have, data from an earlier seed. */
-static bool may_be_seeded(const cJSON *role, const char *except)
+static bool may_be_seeded(const struct status_role *role, const char *except)
 {
-	const cJSON *copy;
-
-	cJSON_ArrayForEach(copy, copies_of(role))
-	{
-		if (!json_equals(copy, "member", except) && !json_equals(copy, "state", "unseeded"))
+	FOR_EACH (copy, role->replication.copies) {
+		if (strcmp(copy->member, except) != 0 &&
+		    copy->state != STATUS_ROLE_REPLICATION_COPY_STATE_UNSEEDED)
 			return true;
 	}
 	return false;
 }
 
-static bool lacks_a_report(const cJSON *role)
+static bool has_all_reports(void *name, const struct status *status)
 {
-	return !json_is(json_get(role, "replication"), "seeded") &&
-	       (json_find(copies_of(role), "reason", "unreachable") != NULL ||
-	        json_find(copies_of(role), "reason", "no-status") != NULL);
+	const struct status_role *role = status_role_named(&status->roles, name);
+
+	FOR_EACH (copy, role->replication.copies)
+		if (!role->replication.seeded && (strcmp(copy->reason, "unreachable") == 0 ||
+		                                  strcmp(copy->reason, "no-status") == 0))
+			return false;
+	return true;
 }
 
-/* Fetches the status, waiting a moment until all nodes have reported their copies: a script runs
- * `seed` right after it has started or reloaded the daemons. The caller frees *status. */
-static enum exit_code await_reports(const struct options *options, const char *role, cJSON **status)
+/* Waits a moment until all nodes have reported their copies: a script runs `seed` right after it
+ * has started or reloaded the daemons. */
+static void await_reports(const struct options *options, const char *role)
 {
-	const struct instant end = wait_deadline(span_ms(PATIENCE_MS));
-	enum exit_code result;
+	char name[NAME_BYTES];
+	struct await await = {
+	    .limit = span_ms(PATIENCE_MS), .context = name, .watch = has_all_reports};
 
-	while ((result = client_status(options, status)) == EXIT_DONE &&
-	       lacks_a_report(json_named(json_get(*status, "roles"), role)) &&
-	       wait_again(end, POLL_EVERY_MS))
-		cJSON_Delete(*status);
-	return result;
+	(void)snprintf(name, sizeof name, "%s", role);
+	(void)await_goals(options, &await, &(struct error){});
 }
 
 /* Prints what happens to each copy. The daemon lets only a seed that accepts a loss replace user
  * data; that seed needs confirmation if only other nodes have data, which suggests a wrong node. */
-static bool confirm_seed(const cJSON *role, const char *node, bool accepts_loss)
+static bool confirm_seed(const struct status_role *role, const char *node, bool accepts_loss)
 {
-	const cJSON *copy;
 	bool is_any = false;
 
-	cJSON_ArrayForEach(copy, copies_of(role))
-	{
+	FOR_EACH (copy, role->replication.copies) {
 		print_fate(copy, node);
-		is_any |= !json_equals(copy, "reason", "empty");
+		is_any |= strcmp(copy->reason, "empty") != 0;
 	}
-	return !accepts_loss || !is_any || !json_equals(copy_on(role, node), "reason", "empty") ||
+	return !accepts_loss || !is_any || strcmp(copy_on(role, node)->reason, "empty") != 0 ||
 	       prompt_confirm("Begin without data?");
 }
 
 /* Reports that the role is already seeded. A setup script may repeat the command after a disaster,
  * when the role needs more than a seed, so any outage is printed too. */
-static void print_seeded(const cJSON *role, const char *name)
+static void print_seeded(const struct status_role *role, const char *name)
 {
-	const char *outage = json_string(json_get(role, "replication"), "outage", NULL);
+	const char *outage = role->replication.outage;
 
 	(void)printf("role %s is already seeded with its initial data; nothing was changed\n",
 	             name);
-	if (outage != NULL)
+	if (text_is_set(outage))
 		(void)printf("%s %s\nas a last resort, `failoverd move %s NODE --accept-data-loss` "
 		             "continues from the copy on NODE\n",
 		             name, outage, name);
@@ -166,10 +167,12 @@ static void print_seeded(const cJSON *role, const char *name)
 static enum exit_code run_seed(const struct options *options)
 {
 	const char *name = options->operands[0], *node = options->operands[1];
-	cJSON *status = NULL;
-	enum exit_code result = await_reports(options, name, &status);
-	const cJSON *role = json_named(json_get(status, "roles"), name);
-	const bool is_seeded = json_is(json_get(role, "replication"), "seeded");
+	[[gnu::cleanup(cleanup_status)]] struct status *status = nullptr;
+
+	await_reports(options, name);
+	enum exit_code result = client_status(options, &status);
+	const struct status_role *role = status_role_named(&status->roles, name);
+	const bool is_seeded = role->replication.seeded;
 	const bool accepts_loss = option_is_set(options, &loss_option);
 
 	if (is_seeded)
@@ -178,10 +181,9 @@ static enum exit_code run_seed(const struct options *options)
 		result = check_target(options, status, node);
 	/* Describe the seed and ask for confirmation, unless the daemon is going to refuse the seed
 	 * anyway. */
-	if (result == EXIT_DONE && !is_seeded && view_node(role, node) != NULL &&
+	if (result == EXIT_DONE && !is_seeded && view_node(role, node)->is_present &&
 	    (accepts_loss || !may_be_seeded(role, node)) && !confirm_seed(role, node, accepts_loss))
 		result = EXIT_REFUSED;
-	cJSON_Delete(status);
 	if (result == EXIT_DONE && !is_seeded)
 		result = copies_command(options, accepts_loss ? "reseed" : "seed", name, node);
 	if (result == EXIT_DONE && option_is_set(options, &option_wait))

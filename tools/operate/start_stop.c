@@ -5,23 +5,21 @@
 #include <stdio.h>
 
 #include "tools/client/client.h"
-#include "tools/client/document.h"
 #include "tools/operate/procedure.h"
 #include "tools/operate/submit.h"
 
-static enum exit_code set_wanted(const struct options *options, enum submit_goal goal)
+static enum exit_code set_wanted(const struct options *options, const char *action)
 {
-	const struct control_request request = {.action = goal == GOAL_UP ? "start" : "stop",
-	                                        .role = options->operands[0],
-	                                        .limit = options->timeout};
+	const struct control_request request = {
+	    .action = action, .role = options->operands[0], .limit = options->timeout};
 
-	return option_is_set(options, &option_wait) ? submit_and_watch(options, &request, goal)
+	return option_is_set(options, &option_wait) ? submit_and_watch(options, &request)
 	                                            : submit_request(options, &request);
 }
 
 static enum exit_code run_start(const struct options *options)
 {
-	return set_wanted(options, GOAL_UP);
+	return set_wanted(options, "start");
 }
 
 enum { STATUS_MS = 1000 };
@@ -29,29 +27,25 @@ enum { STATUS_MS = 1000 };
 static void print_followers(const struct options *options, const char *leader)
 {
 	const struct control_request request = {.action = "status"};
-	cJSON *status = NULL;
-	const cJSON *role;
+	cJSON *document = nullptr;
 	struct error error;
 
 	/* Fetch the status, and ignore a failure: the `stop` request that follows reports it. */
-	(void)client_query(options->run_dir, span_ms(STATUS_MS), &request, &status, &error);
-	cJSON_ArrayForEach(role, json_get(status, "roles"))
-	{
-		if (json_string(role, "owner", NULL) != NULL &&
-		    procedure_follows(json_get(status, "roles"), role, leader))
+	(void)client_query(options->run_dir, span_ms(STATUS_MS), &request, &document, &error);
+	[[gnu::cleanup(cleanup_status)]] struct status *status = status_take(document);
+
+	FOR_EACH (role, status->roles)
+		if (text_is_set(role->owner) && procedure_follows(status, role, leader))
 			(void)printf("%s: stops too, because it must run with role %s\n",
-			             json_string(role, "name", "?"),
-			             json_string(role, "with", "?"));
-	}
+			             role->name, role->with);
 	(void)fflush(stdout);
-	cJSON_Delete(status);
 }
 
 static enum exit_code run_stop(const struct options *options)
 {
 	if (!options->dry_run)
 		print_followers(options, options->operands[0]);
-	return set_wanted(options, GOAL_DOWN);
+	return set_wanted(options, "stop");
 }
 
 const struct subcommand command_start = {

@@ -11,10 +11,7 @@
  * command would do instead. */
 enum exit_code submit_request(const struct options *options, const struct control_request *request);
 
-/* What a command waits for after the daemon has accepted it. */
-enum submit_goal { GOAL_NONE, GOAL_UP, GOAL_DOWN };
-
 /* Sends the request, and prints each phase of its role or resource, and of the roles that follow
- * it, until the goal is reached. With --dry-run, prints what the command would do instead. */
+ * it, until the command is done. With --dry-run, prints what the command would do instead. */
 enum exit_code submit_and_watch(const struct options *options,
-                                const struct control_request *request, enum submit_goal goal);
+                                const struct control_request *request);

@@ -105,7 +105,7 @@ static int member_rows(const struct status *status)
 static int sentence_room(const struct status *status, const struct paint *paint)
 {
 	const int room = paint->rows - FIXED_ROWS - member_rows(status) - (int)status->roles.count -
-	                 copies_overview_rows(status->json);
+	                 copies_overview_rows(status);
 
 	if (paint->rows == 0)
 		return INT_MAX;
@@ -277,7 +277,7 @@ void view_overview(const struct status *status, const struct paint *paint)
 	print_title(status, paint);
 	print_sentences(status, paint);
 	print_members(status, paint);
-	copies_print_overview(status->json, paint);
+	copies_print_overview(status, paint);
 	role_table_print(status, paint);
 }
 
@@ -577,7 +577,7 @@ static void print_role(const struct status *status, const struct status_role *ro
 		           text_or(role->next, "no other node can acquire it"));
 	print_rehearsed(&role->rehearsed, paint);
 	print_nodes(status, role, paint);
-	copies_print(role->json, paint);
+	copies_print(role, paint);
 	print_resources(status, role->name, paint);
 	if (role->resources.count > 0 && strcmp(role->owner, status->self) != 0)
 		print_resources_of_owner(role, paint);

@@ -93,6 +93,11 @@ test('teeth', executable('test_teeth', 'test_teeth.c', dependencies: [simulation
 test('restarts', executable('test_restarts', 'test_restarts.c', dependencies: [simulation, check]),
   suite: 'sim', timeout: 600)
 
+progress = executable('test_progress', 'test_progress.c', dependencies: simulation,
+  link_args: '-Wl,--wrap=member_step,--wrap=member_next_page')
+test('progress', progress, suite: 'sim', timeout: 300)
+test('progress-more', progress, args: ['100000'], suite: ['sim', 'long'], timeout: 0)
+
 test('read_only',
   executable('test_read_only', 'test_read_only.c', dependencies: [simulation, check]),
   suite: 'sim', timeout: 300)

@@ -1,0 +1,187 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What commands report while they wait, and that clients which wait leave room for the others."""
+
+import contextlib
+import json
+import os
+import re
+import signal
+import subprocess
+
+import pytest
+
+from daemon.resource.test_restart import begin, script
+from lab import earlier
+from lab.loopback import BINARY, DONE, NOT_RUNNING, PATIENCE, REFUSED, USER, background, until
+
+#: The most clients that the control socket serves at once, apart from those that wait.
+SLOTS = 16
+
+
+def spawn(stack, member, *words):
+    line = [BINARY, *words, *member.options("run-dir")]
+    return stack.enter_context(background(line, stdout=subprocess.PIPE, stderr=subprocess.PIPE))
+
+
+@contextlib.contextmanager
+def frozen(pid):
+    os.kill(pid, signal.SIGSTOP)
+    try:
+        yield
+    finally:
+        os.kill(pid, signal.SIGCONT)
+
+
+def progress(member):
+    return member.status()["roles"][0]["progress"]
+
+
+def await_goal(member, **goal):
+    """Yields the progress of one goal, as it comes."""
+    with member.connect() as client, client.makefile("rb") as lines:
+        client.sendall(json.dumps({"verb": "await", "role": "web", **goal}).encode() + b"\n")
+        for line in lines:
+            yield json.loads(line)["progress"]
+
+
+def end_of(lines):
+    return next(line for line in lines if line["state"] != "pending")
+
+
+@pytest.mark.ci
+def test_a_rehearsal_that_reads_late_still_reports_the_whole_outage(cluster):
+    """The command gets the processor only when the first move is over, as on a busy host."""
+    slow = "[resource app]\ntype = script\nstart = /bin/sleep 0.3\nstop = /bin/true\n"
+    begin(cluster, "app", slow + USER)
+    journal = cluster.w1.path / "state" / "journal.jsonl"
+    with contextlib.ExitStack() as stack:
+        with contextlib.ExitStack() as late:
+            with frozen(cluster.alpha.worker):
+                rehearsal = spawn(stack, cluster.w1, "rehearse", "web")
+                until(lambda: "command: move" in journal.read_text(), "the move is asked for")
+                late.enter_context(frozen(rehearsal.pid))
+            until(lambda: cluster.w1.status()["roles"][0]["owner"] == "beta", "it has moved")
+            cluster.owned("beta")
+        out, err = rehearsal.communicate(timeout=PATIENCE)
+    outages = [float(ms) for ms in re.findall(r"-> \w+: ([0-9.]+) ms", out)]
+    assert rehearsal.returncode == DONE and len(outages) == 2 and min(outages) >= 300, (out, err)
+
+
+@pytest.mark.ci
+def test_programs_that_watch_a_role_leave_room_for_commands(cluster):
+    cluster.start().owned("alpha").all_ready()
+    with contextlib.ExitStack() as stack:
+        watchers = []
+        for _ in range(SLOTS):
+            watchers.append(spawn(stack, cluster.alpha, "am-i", "web", "--watch"))
+            assert watchers[-1].stdout.readline() == "yes\n"
+        assert cluster.alpha.ask("am-i", "web").returncode == DONE
+        assert cluster.alpha.ask("status").stderr == ""
+        moved = cluster.alpha.ask("move", "web", "beta", "--wait")
+        assert moved.returncode == DONE, moved
+        assert all(watcher.stdout.readline().startswith("no: ") for watcher in watchers)
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize("verb", ["follow", "watch"])
+def test_subscribers_beyond_their_limit_are_refused_and_commands_still_work(cluster, verb):
+    cluster.start().owned("alpha")
+    with contextlib.ExitStack() as stack:
+        for _ in range(100):
+            client = stack.enter_context(cluster.alpha.connect())
+            client.sendall(json.dumps({"verb": verb, "role": "web"}).encode() + b"\n")
+            with client.makefile("rb") as lines:
+                answer = json.loads(lines.readline())
+            if answer.get("ok") is False:
+                break
+        assert "too many clients are watching" in answer["error"]
+        stopped = cluster.alpha.ask("stop", "web", "--wait")
+        assert stopped.returncode == DONE and "web: down on alpha" in stopped.stdout, stopped
+        if verb == "follow":
+            watcher = cluster.alpha.ask("am-i", "web", "--watch")
+            assert watcher.returncode == NOT_RUNNING and "too many" in watcher.stderr, watcher
+
+
+def test_commands_that_wait_leave_room_for_other_commands(cluster):
+    begin(cluster, "app", script(cluster, "app"))
+    hold = cluster.path / "app.stop.waits"
+    hold.touch()
+    with contextlib.ExitStack() as stack:
+        stack.callback(hold.unlink, missing_ok=True)
+        assert cluster.alpha.ask("move", "web", "beta").returncode == DONE
+        waits = [await_goal(cluster.alpha, goal="up") for _ in range(SLOTS)]
+        assert {next(lines)["reason"] for lines in waits} == {"stopping"}
+        assert cluster.alpha.ask("status").stderr == ""
+        hold.unlink()
+        assert {end_of(lines)["text"] for lines in waits} == {"role web is up on beta"}
+
+
+@pytest.mark.ci
+def test_am_i_does_not_say_no_when_it_cannot_ask(cluster):
+    cluster.start().owned("alpha")
+    with contextlib.ExitStack() as stack:
+        for _ in range(SLOTS):
+            stack.enter_context(cluster.alpha.connect())
+        result = cluster.alpha.ask("am-i", "web")
+        assert (result.returncode, result.stdout) == (NOT_RUNNING, ""), result
+        assert cluster.alpha.ask("standby").returncode == NOT_RUNNING
+
+
+@pytest.mark.ci
+def test_a_failed_move_names_the_error_of_its_target_and_the_next_owner(cluster):
+    picky = "start = /bin/sh -c 'test $FAILOVERD_NODE = alpha || { echo no way; exit 1; }'\n"
+    begin(cluster, "app", f"[resource app]\ntype = script\n{picky}stop = /bin/true\n{USER}")
+    result = cluster.w1.ask("move", "web", "beta", "--wait")
+    assert result.returncode == REFUSED, result
+    assert re.search("role web failed on beta: .*no way", result.stderr), result
+    assert "node alpha owns it now" in result.stderr
+    assert progress(cluster.w1)["text"] == "role web is up on alpha"
+
+
+def test_a_start_is_not_done_while_a_resource_restarts_in_place(cluster):
+    begin(cluster, "app", script(cluster, "app"))
+    hold = cluster.path / "app.start.waits"
+    hold.touch()
+    with contextlib.ExitStack() as stack:
+        stack.callback(hold.unlink)
+        restart = spawn(stack, cluster.alpha, "restart", "web")
+        assert any("resource app: starting" in line for line in restart.stdout)
+        result = cluster.w1.ask("start", "web", "--wait", "--timeout", "1s")
+        assert result.returncode == REFUSED and "not up on alpha: resource app" in result.stderr
+        assert progress(cluster.w1)["reason"] == "resource"
+
+
+def test_a_restart_in_place_on_another_member_fails_only_a_definition_on_trial(cluster):
+    cluster.start().owned("alpha")
+    trial = await_goal(cluster.w1, goal="definition", settle=True)
+    next(trial)
+    os.kill(cluster.alpha.status()["resources"][0]["pid"], signal.SIGKILL)
+    failed = end_of(trial)
+    assert (failed["state"], failed["node"], failed["resource"]) == ("failed", "alpha", "app")
+    later = await_goal(cluster.w1, goal="definition", settle=True)
+    assert end_of(later)["state"] == "done"
+    other = await_goal(cluster.w1, goal="definition", node="alpha", definition=1)
+    assert next(line for line in other if line["reason"] != "report")["reason"] == "definition"
+
+
+@pytest.mark.skipif(earlier.why_impossible() is not None, reason="0.10.0 cannot be built")
+def test_a_member_of_the_earlier_release_is_judged_by_what_it_does_report(cluster):
+    cluster.alpha.start()
+    cluster.beta.start("sh", "-c", 'shift && exec "$0" "$@"', earlier.build())
+    cluster.w1.start()
+    cluster.owned()
+    until(lambda: all(node["ready"] for node in cluster.w1.status()["roles"][0]["nodes"]), "ready")
+    for words in (
+        ["move", "web", "beta"],
+        ["stop", "web"],
+        ["start", "web"],
+        ["move", "web", "beta"],
+    ):
+        result = cluster.w1.ask(*words, "--wait")
+        assert result.returncode == DONE, result
+    done = end_of(await_goal(cluster.w1, goal="definition", settle=True))
+    assert (done["state"], done["partial"]) == ("done", True)
+    assert "beta runs an earlier release" in done["text"]
+    refused = cluster.beta.ask("move", "web", "alpha", "--wait")
+    assert refused.returncode == REFUSED and "older version" in refused.stderr, refused
+    assert cluster.w1.status()["roles"][0]["owner"] == "beta"
