@@ -5,7 +5,7 @@
  *
  * The caller provides the memory, all zero, fills in the fields that are marked as given, and calls
  * instances_link. From then on only reconcile.h and adoption.h write to the table. Anybody may read
- * it. "Resources" in ARCHITECTURE.md is the specification.
+ * it. README.md is the specification.
  */
 #pragma once
 

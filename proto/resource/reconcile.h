@@ -5,7 +5,7 @@
  * returns actions. It does no I/O, reads no clock, allocates nothing and calls nobody back.
  *
  * The reconciler does not know the leases. The executor of ACTION_START checks the lease at the
- * last moment, and answers INPUT_REFUSED without one. "Resources" in ARCHITECTURE.md has the rules.
+ * last moment, and answers INPUT_REFUSED without one. README.md has the rules.
  */
 #pragma once
 

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""ARCHITECTURE.md names only files, rules of the model and mutants that exist. README.md lists
-every assumption by which the simulator withholds or excuses a fault.
+"""The pages for developers name only files, rules of the model and mutants that exist, and the map
+fits on two pages. README.md lists every assumption by which the simulator withholds or excuses a
+fault.
 
 usage: architecture.py ROOT
 """
@@ -14,6 +15,9 @@ sys.dont_write_bytecode = True
 ROOT = pathlib.Path(sys.argv[1])
 sys.path.insert(0, str(ROOT / "tests" / "mutants"))
 from table import MUTANTS  # noqa: E402
+
+PAGES = "ARCHITECTURE.md", "CONTRIBUTING.md", "daemon/README.md", "proto/README.md"
+MAP_LINES = 110
 
 
 def violations(text):
@@ -43,7 +47,9 @@ def unlisted_assumptions(readme):
 
 
 if __name__ == "__main__":
-    found = list(violations((ROOT / "ARCHITECTURE.md").read_text()))
+    found = list(violations("".join((ROOT / page).read_text() for page in PAGES)))
+    if (ROOT / PAGES[0]).read_text().count("\n") > MAP_LINES:
+        found.append(f"{PAGES[0]} has more than {MAP_LINES} lines")
     found += unlisted_assumptions((ROOT / "README.md").read_text())
     print("\n".join(found))
     sys.exit(1 if found else 0)
