@@ -75,24 +75,37 @@ static bool is_changing(const struct resource_facts *resource)
 	return resource->state == RESOURCE_STARTING || resource->state == RESOURCE_STOPPING;
 }
 
-static void judge_standby(struct activity *activity, const struct resource_facts *resources,
-                          size_t count)
-{
-	activity->state = ACTIVITY_IDLE;
-	for (size_t i = 0; i < count && activity->state != ACTIVITY_BROKEN; i++) {
-		if (resources[i].is_everywhere && resources[i].state == RESOURCE_FAILED)
-			enter(activity, ACTIVITY_BROKEN, false, &resources[i]);
-		else if (resources[i].is_everywhere && is_changing(&resources[i]))
-			enter(activity, ACTIVITY_PREPARING, true, &resources[i]);
-	}
-}
-
 /* A check that has neither passed nor failed in ACTIVITY_VERIFY_MS is given the benefit of the
  * doubt. */
 static bool awaits_check(const struct resource_facts *resource, bool is_overdue)
 {
 	return resource->is_unverified && resource->check_in.ns < span_ms(ACTIVITY_VERIFY_MS).ns &&
 	       (!is_overdue || resource->detail[0] != '\0');
+}
+
+static bool is_proven(const struct resource_facts *resource, struct instant now)
+{
+	const struct span up_for = instant_since(now, resource->since);
+
+	return up_for.ns >= span_ms(ACTIVITY_SETTLE_MS).ns &&
+	       !awaits_check(resource, up_for.ns >= span_ms(ACTIVITY_VERIFY_MS).ns);
+}
+
+static void judge_standby(struct activity *activity, const struct resource_facts *resources,
+                          size_t count, struct instant now)
+{
+	activity->state = ACTIVITY_IDLE;
+	for (size_t i = 0; i < count && activity->state != ACTIVITY_BROKEN; i++) {
+		const struct resource_facts *resource = &resources[i];
+
+		if (!resource->is_everywhere)
+			continue;
+		if (resource->state == RESOURCE_FAILED)
+			enter(activity, ACTIVITY_BROKEN, false, resource);
+		else if (is_changing(resource) ||
+		         (resource->state == RESOURCE_UP && !is_proven(resource, now)))
+			enter(activity, ACTIVITY_PREPARING, true, resource);
+	}
 }
 
 static void judge_owner(struct activity *activity, const struct resource_facts *resources,
@@ -139,7 +152,7 @@ void activity_observe(struct own_activity *own, const struct member *m, uint8_t 
 	if (holds && role->phase == PHASE_UP)
 		judge_owner(&own->now, resources, count, m->started_at, now);
 	else
-		judge_standby(&own->now, resources, count);
+		judge_standby(&own->now, resources, count, now);
 }
 
 void activity_explain_failure(struct own_activity *own, const char *why)

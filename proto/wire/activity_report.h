@@ -13,7 +13,7 @@
 enum activity_state {
 	/* In the first three states the role is not up on the node. */
 	ACTIVITY_IDLE,
-	ACTIVITY_PREPARING, /* a resource that runs everywhere is being started or replaced */
+	ACTIVITY_PREPARING, /* a resource that runs everywhere is changing or has not settled */
 	ACTIVITY_BROKEN,    /* a resource that runs everywhere has failed */
 	/* In the others the role has come up on the node. */
 	ACTIVITY_INTERRUPTED, /* a resource is being restarted in place, or was stopped by hand */
