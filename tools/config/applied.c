@@ -10,6 +10,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/platform/run_as.h"
 #include "daemon/state/applied.h"
+#include "proto/base/count.h"
 #include "tools/client/client.h"
 #include "tools/client/document.h"
 #include "tools/client/reserve_units.h"
@@ -83,6 +84,22 @@ enum code applied_find(const struct options *options, const struct versions *ver
 		    "apply or undo the edit of the configuration file",
 		    user.name, *path);
 	return CODE_OK;
+}
+
+bool applied_read(const struct options *options, struct version *version)
+{
+	struct versions versions;
+	const char *const paths[] = {versions.file, versions.applied, versions.previous};
+	uint64_t in_use = 0;
+
+	if (versions_name(&versions, options->config, nullptr) != CODE_OK ||
+	    ask_daemon(options, &in_use, &(struct error){0}) != CODE_OK)
+		return false;
+	for (size_t i = 0; i < COUNT_OF(paths); i++)
+		if (version_read(paths[i], version, nullptr) == CODE_OK &&
+		    version_local_meaning(version) == in_use)
+			return true;
+	return false;
 }
 
 static enum exit_code run_config_keep(const struct options *options)

@@ -24,3 +24,6 @@ enum code applied_choose(const struct options *options, const struct versions *v
  * that the daemon did not answer. */
 enum code applied_find(const struct options *options, const struct versions *versions,
                        const char **path, struct error *error);
+
+/* Reads the version that this host's daemon uses. Returns false if no file here has it. */
+bool applied_read(const struct options *options, struct version *version);

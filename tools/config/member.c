@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "daemon/base/cleanup.h"
 #include "daemon/main/host.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
@@ -21,6 +22,7 @@
 #include "tools/config/judge.h"
 #include "tools/config/plan.h"
 #include "tools/config/reload.h"
+#include "tools/config/verify.h"
 
 static const struct cli_option replaces_option = {
     .name = "--replaces",
@@ -53,10 +55,8 @@ enum code config_keys_check(const struct options *options, const char *text, siz
 	return code;
 }
 
-/* Undoes the key retirements of the configuration `undone`, which may be NULL, after a return to
- * `version`. Prints a warning on failure. */
-static void config_keys_undo(const struct options *options, const struct config *undone,
-                             const struct version *version)
+void config_keys_undo(const struct options *options, const struct config *undone,
+                      const struct version *version)
 {
 	struct config *restored =
 	    undone != NULL ? config_of_text(version->text, version->length) : NULL;
@@ -425,6 +425,45 @@ static enum exit_code run_config_switch(const struct options *options)
 	return result;
 }
 
+/* Switches back to `version`, which is staged and gets overwritten. */
+static enum exit_code switch_back(const struct options *options, const struct versions *versions,
+                                  struct version *version)
+{
+	char digest[DIGEST_TEXT_BYTES];
+	const char *answer = "";
+
+	memcpy(digest, version->digest, sizeof digest);
+	return switch_to(options, versions, digest, version, true, &answer);
+}
+
+static enum exit_code roll_back_and_verify(const struct options *options,
+                                           const struct versions *versions, struct version *version)
+{
+	[[gnu::cleanup(cleanup_memory)]] struct version *before = calloc(1, sizeof *before);
+	struct error error;
+
+	if (options->force || before == nullptr || !applied_read(options, before) ||
+	    version_local_meaning(before) == version_local_meaning(version))
+		return switch_back(options, versions, version);
+	[[gnu::cleanup(cleanup_verification)]] struct verification *verification =
+	    verification_open(options, VERIFY_MEMBER, before, version, true);
+	const enum exit_code result =
+	    verification != nullptr ? switch_back(options, versions, version) : EXIT_REFUSED;
+
+	if (result != EXIT_DONE || verification_wait(verification))
+		return result;
+	(void)command_fail(options, "undoing the rollback");
+	if (version_write(versions, versions->staged, before, &error) != CODE_OK)
+		return fail(&error);
+	if (switch_back(options, versions, before) != EXIT_DONE)
+		return command_fail(options,
+		                    "the rollback has not been undone; see `failoverd status`");
+	return command_fail(options, "the rollback is undone%s",
+	                    verification_wait_restored(verification)
+	                        ? ", and the roles are up again"
+	                        : "; see `failoverd status`");
+}
+
 enum exit_code config_rollback_here(const struct options *options)
 {
 	struct versions versions;
@@ -446,11 +485,7 @@ enum exit_code config_rollback_here(const struct options *options)
 		print_changes(&changes);
 		file_remove(versions.staged);
 	} else if (result == EXIT_DONE) {
-		char digest[DIGEST_TEXT_BYTES];
-		const char *answer = "";
-
-		memcpy(digest, version->digest, sizeof digest);
-		result = switch_to(options, &versions, digest, version, true, &answer);
+		result = roll_back_and_verify(options, &versions, version);
 	}
 	buffer_clear(&changes);
 	free(version);

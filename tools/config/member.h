@@ -7,13 +7,19 @@
 
 #include "config/config.h"
 #include "daemon/main/options.h"
+#include "daemon/state/versions.h"
 
 /* Returns CODE_DENIED if the configuration text lists a retired key. Text that is not a valid
  * configuration passes. */
 enum code config_keys_check(const struct options *options, const char *text, size_t length,
                             struct error *error);
 
-/* Rolls the configuration back on this host only. */
+/* Undoes the key retirements of the configuration `undone`, which may be NULL, after a return to
+ * `version`. Prints a warning on failure. */
+void config_keys_undo(const struct options *options, const struct config *undone,
+                      const struct version *version);
+
+/* Rolls the configuration back on this host only, and verifies the roles as `reload` does. */
 enum exit_code config_rollback_here(const struct options *options);
 
 #define RECEIVE_PRIVATE "private" /* the file is private; see file_is_private */

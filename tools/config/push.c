@@ -7,7 +7,8 @@
  *   1. Every member checks the file and stages it. If one refuses, nothing has changed anywhere.
  *   2. The members switch to it, one at a time. After a failure the command stops, and prints which
  *      member uses which file.
- *   3. The roles that were up have to be up again. If not, all members go back in the same way.
+ *   3. The roles that were up have to be up again, and no new role may fail. Otherwise all members
+ *      go back in the same way.
  *
  * The command keeps no state. Run again after an interruption, it skips members that have switched.
  */
@@ -426,16 +427,20 @@ static bool find_replaced(const struct push *push, struct version *version)
 	struct versions versions;
 	const char *const paths[] = {versions.file, versions.applied, versions.previous};
 
+	if (push->is_new) {
+		if (applied_read(push->context.options, version))
+			return true;
+		(void)fputs("failoverd: config: warning: this host has no copy of the "
+		            "configuration in use, and cannot go back to it if the new one fails\n",
+		            stderr);
+		return false;
+	}
 	if (versions_name(&versions, push->context.options->config, NULL) != CODE_OK)
 		return false;
 	for (size_t i = 0; i < sizeof paths / sizeof *paths; i++)
 		if (version_read(paths[i], version, NULL) == CODE_OK &&
-		    (push->is_new ? is_used_here(push, version) : is_used_elsewhere(push, version)))
+		    is_used_elsewhere(push, version))
 			return true;
-	if (push->is_new)
-		(void)fputs("failoverd: config: warning: this host has no copy of the "
-		            "configuration in use, and cannot go back to it if the new one fails\n",
-		            stderr);
 	return false;
 }
 
@@ -445,8 +450,8 @@ static enum exit_code commit(struct push *push)
 	struct version *before = calloc(1, sizeof *before);
 	const bool is_known = before != NULL && find_replaced(push, before);
 	const struct version *after = push->context.version;
-	struct verification *verification =
-	    verification_open(push->context.options, is_known ? before : NULL, after, push->is_new);
+	struct verification *verification = verification_open(
+	    push->context.options, VERIFY_CLUSTER, is_known ? before : NULL, after, push->is_new);
 	const enum exit_code result =
 	    verification == NULL ? EXIT_REFUSED
 				 : switch_and_verify(push, is_known ? before : NULL, verification);

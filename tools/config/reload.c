@@ -3,6 +3,10 @@
  * `failoverd reload`: checks the configuration as the new program reads it, prints what will
  * change, asks the daemon to let that program take over, and waits until it answers. With
  * --dry-run, it ends after printing.
+ *
+ * If a role fails with a changed file, a second reload returns to the applied copy. That needs no
+ * right to write a configuration, which the user of the systemd unit lacks. So the file stays as it
+ * was edited, and the applied copy is replaced only after the roles have been verified.
  */
 #include "tools/config/reload.h"
 
@@ -23,7 +27,9 @@
 #include "tools/commands.h"
 #include "tools/config/applied.h"
 #include "tools/config/judge.h"
+#include "tools/config/member.h"
 #include "tools/config/plan.h"
+#include "tools/config/verify.h"
 
 enum { POLL_EVERY_MS = 20 };
 
@@ -110,8 +116,6 @@ static enum exit_code replace(const struct options *options, struct accepted acc
 
 	if (before == 0)
 		return client_failed("reload", &error);
-	if (option_is_set(options, &keep_config_option))
-		accepted.kept = accepted.digest;
 	if (!accepted_write(options->run_dir, accepted))
 		return command_fail(
 		    options,
@@ -137,8 +141,6 @@ static enum exit_code replace(const struct options *options, struct accepted acc
 		                    "the daemon has reloaded, but has read a configuration file "
 		                    "other than %s; see its log",
 		                    options->config);
-	if (!option_is_set(options, &keep_config_option))
-		applied_keep(options->config);
 	return EXIT_DONE;
 }
 
@@ -153,17 +155,24 @@ static void print_objections(const struct reload_plan *plan, bool is_forced)
 	              plan->others.text != NULL ? plan->others.text : "");
 }
 
+/* The file that the next daemon is to read. */
+struct source {
+	const char *path;
+	bool ignores_edits;  /* the path may be that of the applied copy */
+	unsigned objections; /* the EDIT_ bits of the objections to test for */
+};
+
 /* Prints the plan and reloads. If no plan can be made the reload still proceeds, since the daemons
  * prevent a second owner in any order. */
 static enum exit_code plan_and_replace(const struct options *options, struct config *after,
-                                       unsigned objections)
+                                       struct source source)
 {
 	struct reload_plan plan;
 	struct error error;
 	enum exit_code result = EXIT_DONE;
 
 	const bool has_answered =
-	    reload_plan_make(&plan, options, after, objections, &error) == CODE_OK;
+	    reload_plan_make(&plan, options, after, source.objections, &error) == CODE_OK;
 
 	if (!has_answered && options->dry_run)
 		result = client_failed("reload", &error);
@@ -184,31 +193,12 @@ static enum exit_code plan_and_replace(const struct options *options, struct con
 		            stdout);
 	(void)fflush(stdout);
 	if (result == EXIT_DONE && !options->dry_run)
-		result = replace(options, (struct accepted){.digest = after->local_digest,
-		                                            .stopped = plan.verdict.stopped});
+		result = replace(
+		    options,
+		    (struct accepted){.digest = after->local_digest,
+		                      .stopped = plan.verdict.stopped,
+		                      .kept = source.ignores_edits ? after->local_digest : 0});
 	reload_plan_clear(&plan);
-	return result;
-}
-
-static enum exit_code open_and_replace(const struct options *options, unsigned objections)
-{
-	struct options source = *options;
-	struct versions versions;
-	struct host *host = NULL;
-	struct error error;
-
-	if (option_is_set(options, &keep_config_option) &&
-	    (versions_name(&versions, options->config, &error) != CODE_OK ||
-	     applied_find(options, &versions, &source.config, &error) != CODE_OK))
-		return error.code == CODE_INVALID ? command_fail(options, "%s", error.text)
-		                                  : client_failed("reload", &error);
-	/* Load the configuration here first: this program becomes the next daemon, so it must be
-	 * able to read the file. */
-	enum exit_code result = host_open_for_daemon(&host, &source);
-
-	if (result == EXIT_DONE)
-		result = plan_and_replace(options, &host->config, objections);
-	host_close(host);
 	return result;
 }
 
@@ -233,19 +223,172 @@ static bool refuses_old_daemon(const struct options *options)
 	return true;
 }
 
-enum exit_code reload_run(const struct options *options, unsigned objections)
+static enum exit_code open_and_replace(const struct options *options, struct source source)
 {
-	const enum exit_code result =
-	    refuses_old_daemon(options) ? EXIT_REFUSED : open_and_replace(options, objections);
+	struct options read = *options;
+	struct host *host = nullptr;
 
+	if (refuses_old_daemon(options))
+		return EXIT_REFUSED;
+	/* Load the configuration here first: this program becomes the next daemon, so it must be
+	 * able to read the file. */
+	read.config = source.path;
+	enum exit_code result = host_open_for_daemon(&host, &read);
+
+	if (result == EXIT_DONE)
+		result = plan_and_replace(options, &host->config, source);
+	host_close(host);
+	return result;
+}
+
+static enum exit_code report_refusal(enum exit_code result)
+{
 	if (result != EXIT_DONE && result != EXIT_NOT_RUNNING)
 		(void)fputs("failoverd: reload: refused; the daemon continues unchanged\n", stderr);
 	return result;
 }
 
+static enum exit_code reload_file(const struct options *options, unsigned objections)
+{
+	return report_refusal(open_and_replace(
+	    options, (struct source){.path = options->config, .objections = objections}));
+}
+
+enum exit_code reload_run(const struct options *options, unsigned objections)
+{
+	const enum exit_code result = reload_file(options, objections);
+
+	if (result == EXIT_DONE && !options->dry_run)
+		applied_keep(options->config);
+	return result;
+}
+
+static enum exit_code reload_binary(const struct options *options)
+{
+	struct source source = {.ignores_edits = true, .objections = EDIT_OF_MEMBER};
+	struct versions versions;
+	struct error error;
+
+	if (versions_name(&versions, options->config, &error) == CODE_OK &&
+	    applied_find(options, &versions, &source.path, &error) == CODE_OK)
+		return open_and_replace(options, source);
+	return error.code == CODE_INVALID ? command_fail(options, "%s", error.text)
+	                                  : client_failed("reload", &error);
+}
+
+/* --- the trial of a changed file */
+
+struct trial {
+	struct version before, after;
+	bool has_before; /* this host has a copy of the configuration that was in use */
+};
+
+/* Makes the applied copy hold `before`, unless this user may not. A guard that holds no lease has
+ * already replaced the copy, and so made it the previous version. */
+static bool restore_copy(const struct versions *versions, const struct version *before)
+{
+	const uint64_t meaning = version_local_meaning(before);
+
+	return version_read_meaning(versions->applied) == meaning ||
+	       (version_read_meaning(versions->previous) == meaning &&
+	        file_rename(versions->previous, versions->applied, nullptr) == CODE_OK);
+}
+
+static bool go_back(const struct options *options, const struct trial *trial)
+{
+	struct options quiet = *options;
+	struct versions versions;
+	const struct source source = {versions.applied, true, EDIT_UNSAFE | EDIT_TOO_EARLY};
+
+	if (client_local_digest(options->run_dir, options->timeout, 0) !=
+	    version_local_meaning(&trial->after)) {
+		(void)command_fail(options,
+		                   "cannot go back: the daemon has ended, or was reloaded again");
+		return false;
+	}
+	if (!trial->has_before || versions_name(&versions, options->config, nullptr) != CODE_OK ||
+	    !restore_copy(&versions, &trial->before)) {
+		(void)command_fail(options,
+		                   "cannot go back: this host has no copy of the previous "
+		                   "configuration; correct %s, and reload again",
+		                   options->config);
+		return false;
+	}
+	(void)command_fail(options, "going back to the previous configuration");
+	quiet.only_errors = true;
+	if (open_and_replace(&quiet, source) != EXIT_DONE) {
+		(void)command_fail(options,
+		                   "the daemon has not gone back: correct %s, and reload again",
+		                   options->config);
+		return false;
+	}
+	[[gnu::cleanup(cleanup_memory)]] struct config *undone =
+	    config_of_text(trial->after.text, trial->after.length);
+
+	config_keys_undo(options, undone, &trial->before);
+	return true;
+}
+
+/* Sets *has_switched if the daemon uses the new file in the end. */
+static enum exit_code reload_on_trial(const struct options *options, const struct trial *trial,
+                                      bool *has_switched)
+{
+	[[gnu::cleanup(cleanup_verification)]] struct verification *verification =
+	    verification_open(options, VERIFY_MEMBER, trial->has_before ? &trial->before : nullptr,
+	                      &trial->after, true);
+	const enum exit_code result =
+	    verification != nullptr ? reload_file(options, EDIT_OF_MEMBER) : EXIT_NOT_RUNNING;
+
+	if (result != EXIT_DONE)
+		return result;
+	(void)fflush(stdout);
+	const bool is_verified = verification_wait(verification);
+
+	*has_switched = is_verified || !go_back(options, trial);
+	if (*has_switched) {
+		/* The file may have been edited during the wait. */
+		if (version_read_meaning(options->config) ==
+		    client_local_digest(options->run_dir, options->timeout, 0))
+			applied_keep(options->config);
+		return is_verified ? EXIT_DONE : EXIT_REFUSED;
+	}
+	const bool is_up = verification_wait_restored(verification);
+
+	(void)fflush(stdout);
+	(void)command_fail(options, "the daemon uses the previous configuration%s",
+	                   is_up ? ", and the roles are up again" : "; see `failoverd status`");
+	return command_fail(options,
+	                    "%s still has the edit, which a restart of the daemon would apply: "
+	                    "correct it, or run `failoverd config rollback`; do the same on each "
+	                    "member that has already been reloaded",
+	                    options->config);
+}
+
+static enum exit_code reload_and_verify(const struct options *options, bool *has_switched)
+{
+	if (option_is_set(options, &keep_config_option))
+		return report_refusal(reload_binary(options));
+	if (options->dry_run || options->force)
+		return reload_run(options, EDIT_OF_MEMBER);
+	[[gnu::cleanup(cleanup_memory)]] struct trial *trial = calloc(1, sizeof *trial);
+
+	if (trial == nullptr)
+		return command_fail(options, "out of memory while loading the configuration");
+	const uint64_t edited = version_read(options->config, &trial->after, nullptr) == CODE_OK
+	                            ? version_local_meaning(&trial->after)
+	                            : 0;
+
+	/* Nothing is on trial if the file is unusable or in use, or if no daemon answers. */
+	if (edited == 0 ||
+	    client_local_digest(options->run_dir, options->timeout, edited) == edited)
+		return reload_run(options, EDIT_OF_MEMBER);
+	trial->has_before = applied_read(options, &trial->before);
+	return reload_on_trial(options, trial, has_switched);
+}
+
 static enum exit_code run_reload(const struct options *options)
 {
-	return reload_run(options, EDIT_OF_MEMBER);
+	return reload_and_verify(options, &(bool){false});
 }
 
 const struct subcommand command_reload = {
@@ -254,18 +397,21 @@ const struct subcommand command_reload = {
     .run = run_reload,
     .summary = "switch to the installed binary and configuration",
     .details = "Checks the configuration, prints what changes, and lets the installed binary "
-	       "replace the daemon. It keeps its roles, and services keep running. With --dry-run, "
-	       "exit code 0 means that it would be accepted. SIGHUP to the daemon reloads, too.",
+	       "replace the daemon. It keeps its roles, and services keep running. If a role then "
+	       "fails here, the daemon goes back to the previous configuration, except with "
+	       "--force. With --dry-run, exit code 0 means that the file would be accepted. SIGHUP "
+	       "to the daemon reloads, too.",
 };
 
-/* Reloads after a SIGHUP, and reports a refusal to the daemon, since the sender of a signal sees no
- * exit code. */
+/* Reloads after a SIGHUP, and tells the daemon if it keeps its configuration, since the sender of a
+ * signal sees no exit code. */
 static enum exit_code run_reload_for_signal(const struct options *options)
 {
-	const enum exit_code result = run_reload(options);
+	bool has_switched = false;
+	const enum exit_code result = reload_and_verify(options, &has_switched);
 	cJSON *answer = NULL;
 
-	if (result != EXIT_DONE && result != EXIT_NOT_RUNNING)
+	if (result != EXIT_DONE && result != EXIT_NOT_RUNNING && !has_switched)
 		(void)ask(options, "reload-refused", &answer, &(struct error){0});
 	cJSON_Delete(answer);
 	return result;

@@ -9,13 +9,13 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/io/wait.h"
 #include "daemon/main/host.h"
 #include "daemon/main/options.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/installation.h"
 #include "daemon/platform/platform.h"
 #include "daemon/state/versions.h"
+#include "tools/client/await.h"
 #include "tools/client/client.h"
 #include "tools/client/document.h"
 #include "tools/client/gather.h"
@@ -38,7 +38,6 @@ const struct cli_option listen_option = {.name = "--listen-on",
                                          .help = "local addresses to which a NAT maps --address"};
 
 enum {
-	POLL_MS = 250,
 	LIMIT_MS = 60000,
 	STARTUP_MS = 15000, /* the time for the other hosts to check themselves and start */
 	ANSWER_MS = 2000,
@@ -48,7 +47,10 @@ struct wait {
 	const struct options *options;
 	const char *caller;
 	const struct config *config;
-	struct status *status; /* owned */
+	const struct status *status; /* borrowed; the status that is being reported on */
+	struct instant advise_at;    /* when to name the members that are not heard */
+	struct instant
+	    content_at; /* when a settled cluster is accepted although it is incomplete */
 };
 
 static bool is_peer(const struct status_member *member)
@@ -158,33 +160,39 @@ static bool is_complete(const struct status *status)
 	return status_is_settled(status) && !status->degraded && hears_all(status);
 }
 
-/* Polls the status until the cluster is complete or time runs out, and leaves the last status in
- * `wait`. */
-static enum exit_code poll_status(struct wait *wait)
+static bool is_ready(void *context, const struct status *status)
+{
+	struct wait *wait = context;
+	const struct instant now = platform_now();
+
+	wait->status = status;
+	if (status_is_settled(status)) {
+		wait->content_at =
+		    instant_earlier(wait->content_at, instant_plus(now, span_ms(STARTUP_MS)));
+	} else if (!has_quorum(status) && instant_reached(now, wait->advise_at)) {
+		print_unheard(wait);
+		(void)fputs("Still waiting for a quorum; Ctrl-C leaves the daemon running\n",
+		            stderr);
+		wait->advise_at = INSTANT_NEVER;
+	}
+	return is_complete(status) || instant_reached(now, wait->content_at);
+}
+
+/* Waits until the cluster is complete or time runs out. */
+static enum exit_code await_complete(struct wait *wait)
 {
 	const struct options *options = wait->options;
-	const struct instant began = platform_now();
-	struct instant advise_at = instant_plus(began, span_ms(STARTUP_MS));
-	struct instant until =
-	    instant_plus(began, options->has_timeout ? options->timeout : span_ms(LIMIT_MS));
+	struct await await = {.limit = options->has_timeout ? options->timeout : span_ms(LIMIT_MS),
+	                      .is_limit_firm = true,
+	                      .context = wait,
+	                      .watch = is_ready};
+	struct error error;
 
-	for (;;) {
-		decode_free(wait->status);
-		const enum exit_code result = client_status(options, &wait->status);
-		const struct instant now = platform_now();
-
-		if (result != EXIT_DONE || is_complete(wait->status) || !wait_again(until, POLL_MS))
-			return result;
-		if (status_is_settled(wait->status)) {
-			until = instant_earlier(until, instant_plus(now, span_ms(STARTUP_MS)));
-		} else if (!has_quorum(wait->status) && instant_reached(now, advise_at)) {
-			print_unheard(wait);
-			(void)fputs(
-			    "Still waiting for a quorum; Ctrl-C leaves the daemon running\n",
-			    stderr);
-			advise_at = INSTANT_NEVER;
-		}
-	}
+	wait->advise_at = instant_plus(platform_now(), span_ms(STARTUP_MS));
+	wait->content_at = INSTANT_NEVER;
+	return await_goals(options, &await, &error) == CODE_OK || await.is_expired
+	           ? EXIT_DONE
+	           : client_failed(wait->caller, &error);
 }
 
 static enum exit_code print_health(const struct wait *wait)
@@ -235,6 +243,7 @@ static enum exit_code await_cluster(const struct options *options, const char *c
 	struct options quiet = *options;
 	struct wait wait = {.options = options, .caller = caller};
 	struct host *host = NULL;
+	[[gnu::cleanup(cleanup_status)]] struct status *status = nullptr;
 
 	quiet.only_errors = true;
 	enum exit_code result = host_open(&host, &quiet);
@@ -242,11 +251,13 @@ static enum exit_code await_cluster(const struct options *options, const char *c
 		(void)puts("The daemon is running; waiting until the cluster is healthy");
 		(void)fflush(stdout);
 		wait.config = &host->config;
-		result = poll_status(&wait);
+		result = await_complete(&wait);
 	}
 	if (result == EXIT_DONE)
+		result = client_status(options, &status);
+	wait.status = status;
+	if (result == EXIT_DONE)
 		result = print_result(&wait);
-	decode_free(wait.status);
 	host_close(host);
 	return result;
 }

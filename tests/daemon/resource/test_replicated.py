@@ -529,7 +529,7 @@ def test_a_push_reaches_the_primary_only_when_the_replica_runs_with_the_file(pai
     push = pair.write("param.v = bad\n").push(getattr(pair, name))
     assert push.returncode == REFUSED, push
     assert "demote" not in pair.verbs(alpha), push
-    assert "role web: the data copy on beta is broken" in push.stderr, push
+    assert "role web has a failed copy of its data on beta" in push.stderr, push
     assert "the members use the previous configuration" in push.stderr, push
     pair.in_sync(alpha)
 
@@ -553,7 +553,7 @@ def test_a_push_is_taken_back_if_the_replica_no_longer_reaches_its_primary(pair)
     pair.fault(beta, "follow", 'test "$FAILOVERD_PARAM_v" != bad || { echo no route; exit 1; }')
     push = pair.write("param.v = bad\n").push(alpha, "--timeout", "8s")
     assert push.returncode == REFUSED, push
-    assert "the replica on beta does not reach its primary" in push.stderr, push
+    assert "role web waits for the copy of its data on beta" in push.stderr, push
     assert "the members use the previous configuration" in push.stderr, push
     pair.in_sync(alpha)
 
@@ -576,15 +576,25 @@ def test_a_copy_that_its_driver_calls_unready_gets_the_role_only_as_the_last_one
     pair.cluster.owned("beta")
 
 
+def test_a_standby_goes_back_if_a_reload_breaks_its_replica(pair):
+    _, beta = pair.give_own_files().start().seed().cluster.nodes
+    pair.reload()
+    pair.fault(beta, "start", 'test "$FAILOVERD_PARAM_v" != bad || exec echo a typo')
+    beta.places["config"].write_text(pair.write("param.v = bad\n").cluster.config.read_text())
+    done = beta.command("reload", *beta.options())
+    assert done.returncode == REFUSED and "failed copy of its data on beta" in done.stderr, done
+    until(lambda: pair.copy(beta).get("state") == "in-sync", "the replica is back")
+
+
 def test_a_push_that_is_repeated_still_waits_for_the_replica(pair):
     alpha, beta = pair.give_own_files().start().seed().cluster.nodes
     pair.reload()
     pair.fault(beta, "start", 'test "$FAILOVERD_PARAM_v" != bad || exec echo a typo')
     beta.places["config"].write_text(pair.write("param.v = bad\n").cluster.config.read_text())
-    assert beta.command("reload", *beta.options()).returncode == DONE
+    assert beta.command("reload", "--force", *beta.options()).returncode == DONE
     until(lambda: pair.copy(beta).get("state") == "broken", "beta does not start")
     push = pair.push(alpha)
-    assert "role web: the data copy on beta is broken" in push.stderr, push
+    assert "role web has a failed copy of its data on beta" in push.stderr, push
     assert "demote" not in pair.verbs(alpha), push
 
 

@@ -251,7 +251,7 @@ def test_what_had_failed_on_a_standby_before_is_not_held_against_a_push(hosts):
     broken = with_proxy(hosts) + "command.beta = /bin/false\n"
     for member in hosts.members:
         file_of(member).write_text(broken)
-        assert member.command("reload", *member.options()).returncode == DONE
+        assert member.command("reload", "--force", *member.options()).returncode == DONE
     until(
         lambda: (
             [one["state"] for one in hosts.alpha.status()["roles"][0]["instances"]]

@@ -226,8 +226,11 @@ class Driver:
                 is_down = self.cluster.members[name].daemon is None
                 if is_down and name in self._with_strays:
                     continue  # its start may refuse the file, so it is reloaded afterwards
-                code, out, err = (0, "", "") if is_down else self.cluster.command(name, "reload")
-                if code == 1 and "would be stopped" in err:  # the operator accepts the outage
+                code, out, err = (
+                    (0, "", "") if is_down else self.cluster.command(name, "reload", "--dry-run")
+                )
+                # The operator accepts an outage, and keeps the file whatever else fails meanwhile.
+                if not is_down and (code == 0 or (code == 1 and "would be stopped" in err)):
                     code, out, err = self.cluster.command(name, "reload", "--force")
                 self.say(f"reload at {name}: exit code {code}: {out + err!r}")
                 if code == 0:

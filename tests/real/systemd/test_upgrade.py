@@ -40,6 +40,25 @@ def test_a_program_that_cannot_read_the_configuration_does_not_take_over(web):
         container.must("tee", "/etc/failoverd/failoverd.ini", text=text)
 
 
+def test_the_user_of_the_unit_goes_back_from_a_mistyped_option(web):
+    container, file = web.containers["alpha"], "/etc/failoverd/failoverd.ini"
+    text = container.must("cat", file)
+    container.must("tee", file, text=text.replace("sleep infinity", "sleep --mistyped"))
+    try:
+        assert container.run("systemctl", "reload", UNIT)[0] != 0
+        status = web.status("alpha")
+        assert status.role("web")["phase"] == "up" and web.status(status.owner("web")).process(
+            "app"
+        )
+        assert web.show("alpha", "ActiveState") == "active"
+        assert container.must("cat", f"{file}.applied") == text
+        assert "the same configuration" in container.must(PROGRAM, "config", "diff", "beta")
+        web.wait_log("alpha", "role web failed on alpha: resource app")
+    finally:
+        container.must("tee", file, text=text)
+    web.settle()
+
+
 def test_the_user_of_the_unit_runs_the_applied_copy_after_an_upgrade_and_a_refused_start(web):
     container, file = web.containers["beta"], "/etc/failoverd/failoverd.ini"
     worker, text = web.worker("beta"), container.must("cat", file)

@@ -21,16 +21,15 @@
 
 #include "config/text.h"
 #include "config/value.h"
-#include "daemon/io/wait.h"
 #include "daemon/main/host.h"
 #include "daemon/platform/console.h"
 #include "daemon/platform/service_manager.h"
+#include "tools/client/await.h"
 #include "tools/client/client.h"
 #include "tools/client/document.h"
 #include "tools/client/prompt.h"
 #include "tools/client/turns.h"
 #include "tools/config/push.h"
-#include "tools/config/reports.h"
 #include "tools/config/role/node.h"
 #include "tools/config/role/sections.h"
 #include "tools/config/role/survey.h"
@@ -57,7 +56,6 @@ static const struct cli_option dns_key_option = {
 
 enum {
 	FIRST_COMMAND_WORD = 2,
-	POLL_MS = 250,
 	/* the time, on top of --timeout, for a service to stop or to start again */
 	SERVICE_MS = 300 * 1000,
 };
@@ -475,31 +473,32 @@ static bool push(struct addition *addition, bool is_trial, const char *unfixed)
 	return is_done;
 }
 
-/* Moves the role to its first node, and waits until it is up under a later epoch. The other nodes
- * wait only briefly for the first node, which may be the last to switch files. If the move is
- * refused or fails, the role continues elsewhere, and the last line of the output says where. */
+static void print_answer(void *, const cJSON *answer)
+{
+	(void)client_print("move", answer);
+}
+
+/* Moves the role to its first node, and waits until it is up there. The other nodes wait only
+ * briefly for the first node, which may be the last to switch files. If the move is refused or
+ * fails, the role continues elsewhere, and the last line of the output says where. */
 static void move_to_first_node(const struct addition *addition)
 {
 	const struct options *options = addition->options;
-	const struct instant end = wait_deadline(span_plus(options->timeout, span_ms(SERVICE_MS)));
 	const char *name = addition->role.name, *first = addition->role.nodes[0].name;
-	cJSON *status = NULL;
+	const struct control_request move = {
+	    .action = "move", .role = name, .node = first, .limit = options->timeout};
+	struct await await = {.goals = &(struct awaited){0},
+	                      .count = 1,
+	                      .command = &move,
+	                      .limit = options->timeout,
+	                      .answered = print_answer};
+	[[gnu::cleanup(cleanup_status)]] struct status *status = nullptr;
 
 	(void)client_status(options, &status);
-	const cJSON *role = report_role(status, name);
-	const double epoch = json_double(role, "epoch");
-	bool is_moving = role != NULL && !json_equals(role, "owner", first) &&
-	                 json_is(view_node(role, first), "ready") &&
-	                 client_command(options, "move", name, first) == EXIT_DONE;
+	const struct status_role *role = status_role_named(&status->roles, name);
 
-	while (is_moving && wait_again(end, POLL_MS)) {
-		cJSON_Delete(status);
-		(void)client_status(options, &status);
-		role = report_role(status, name);
-		is_moving =
-		    !json_equals(role, "phase", "up") || json_double(role, "epoch") <= epoch;
-	}
-	cJSON_Delete(status);
+	if (strcmp(role->owner, first) != 0 && view_node(role, first)->ready)
+		(void)await_goals(options, &await, &(struct error){0});
 }
 
 static bool carry_out(struct addition *addition)
@@ -565,28 +564,21 @@ static bool add(struct addition *addition)
 /* Waits until the role is up. An existing role may still be starting, as after an interruption. */
 static enum exit_code await_role(struct addition *addition)
 {
-	const struct instant end = wait_deadline(addition->options->timeout);
 	const char *name = addition->role.name;
-	cJSON *status = NULL;
-	const cJSON *role;
-	bool is_up;
+	struct awaited goal = {.kind = GOAL_UP, .role = name};
+	struct await await = {.goals = &goal, .count = 1, .limit = addition->options->timeout};
+	struct error error;
 
-	do {
-		cJSON_Delete(status);
-		(void)client_status(addition->options, &status);
-		role = report_role(status, name);
-		is_up = json_equals(role, "phase", "up") && report_missing(role) == NULL;
-	} while (!is_up && !json_equals(role, "wanted", "stopped") && wait_again(end, POLL_MS));
-	if (is_up) {
-		json_text(addition->report, "owner", json_string(role, "owner", ""), true);
-		(void)printf("Role %s is up on %s, at %s\n", name, json_string(role, "owner", "?"),
-		             address_string(&addition->role.address).text);
-	} else {
+	if (await_goals(addition->options, &await, &error) != CODE_OK) {
 		(void)fail(addition, "role %s exists, but is not up: see `failoverd status %s`",
 		           name, name);
+		(void)fail(addition, "%s", error.text);
+		return EXIT_UNHEALTHY;
 	}
-	cJSON_Delete(status);
-	return is_up ? EXIT_DONE : EXIT_UNHEALTHY;
+	json_text(addition->report, "owner", goal.result.node, true);
+	(void)printf("Role %s is up on %s, at %s\n", name, goal.result.node,
+	             address_string(&addition->role.address).text);
+	return EXIT_DONE;
 }
 
 /* Handles a role that already exists, and removes the saved settings that a command interrupted at

@@ -110,6 +110,26 @@ def test_a_reload_does_what_was_foretold(web, edit, becomes):
     )
 
 
+@pytest.mark.parametrize(
+    "name, mistake",
+    [
+        ("extra", {"type": "vip", "address": EXTRA, "interface": "eth7"}),
+        ("way", {"type": "route", "route": "10.97.0.0/16 via 10.55.0.1"}),
+    ],
+    ids=["address", "route"],
+)
+def test_a_reload_goes_back_from_a_mistake_in_the_network(make, name, mistake):
+    cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
+    cluster.roles[0].resources[name] = mistake
+    cluster.write_configuration("alpha")
+
+    code, _, text = cluster.command("alpha", "reload")
+
+    assert code == 1 and name in text and "the roles are up again" in text, text
+    assert cluster.status("alpha").role("web")["phase"] == "up"
+    assert "the same configuration" in cluster.must("alpha", "config", "diff", "beta")
+
+
 def test_a_reload_foretells_what_becomes_of_roles_and_settings(make):
     roles = [Role("web", VIP), Role("mail", "10.77.0.101/24"), Role("old", EXTRA)]
     cluster = make(timing="lan", roles=roles).boot()

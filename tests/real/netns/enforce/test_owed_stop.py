@@ -55,7 +55,8 @@ def test_a_renamed_resource_owes_no_stop(make, tmp_path):
     resources["shop"] = resources.pop("app")
     cluster.write_configuration()
     (tmp_path / "hold").touch()
-    cluster.must("alpha", "reload")
+    cluster.must("alpha", "reload", "--dry-run")
+    cluster.must("alpha", "reload", "--force")  # It must not wait for the stop.
     said = cluster.command("alpha", "status")[1]
     (tmp_path / "hold").unlink()
     assert OWED not in said

@@ -89,7 +89,7 @@ def test_a_host_that_nobody_hears_resets_itself_for_an_orphan(make, tmp_path, ed
     cluster.write_configuration()
     for name in ("w1", "beta"):
         cluster.must(name, "reload")
-    cluster.command("alpha", "reload")
+    cluster.command("alpha", "reload", "--force")  # It must not wait for the stop.
     cluster.isolate("alpha")
     wait_alone_on_beta(ledger)
     assert not alpha.host.is_on()

@@ -396,7 +396,7 @@ def test_the_failed_stop_of_a_unit_that_an_edit_has_removed_can_be_cleared(guest
             guests.type(
                 member, f"sed -i 's/^unit = {old}$/unit = {new}/' /etc/failoverd/failoverd.ini"
             )
-            guests.command(member, "reload")
+            guests.command(member, "reload", "--force")
 
     guests.type("alpha", "touch /run/stuck-guest")
     for name in guests.nodes:
