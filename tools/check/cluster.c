@@ -73,6 +73,8 @@ static void add(cJSON *list, const char *member, const char *text)
 {
 	cJSON *item;
 
+	if (!text_is_set(text))
+		return;
 	cJSON_ArrayForEach(item, list)
 	{
 		if (strcmp(json_string(item, "text", ""), text) == 0)
@@ -251,7 +253,8 @@ static void judge_reachability(const struct judge *judge, const char *name,
 static void judge_check(const struct judge *judge, const char *name,
                         const struct facts_check *check)
 {
-	if (check->is_present && !check->ago_ms.is_known)
+	if (cJSON_IsNull(decode_source(&facts_check_type, check->json,
+	                               offsetof(struct facts_check, ago_ms))))
 		add(judge->warnings, name,
 		    "the host has not been checked yet: run `failoverd check` there");
 	else if (check->ago_ms.value > CHECK_WARNS_MS)
