@@ -97,8 +97,7 @@ static void check_word(const struct keepalived *first, size_t choice)
 	const unsigned host_count = import.host_count;
 	if (import.hosts[choice % host_count].tree.word_count > 0 &&
 	    replace_word(first, &import, choice) &&
-	    keepalived_translate(&import, NULL) == CODE_OK && import.sheet.remarks_left_out == 0 &&
-	    is_same(&import.sheet, &first->sheet))
+	    keepalived_translate(&import, NULL) == CODE_OK && is_same(&import.sheet, &first->sheet))
 		fail_for_word(first, choice, host_count);
 	keepalived_free(&import);
 }

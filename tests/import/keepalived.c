@@ -353,7 +353,6 @@ START_TEST(lines_are_those_of_the_host)
 	    {"b", "@a $P=1\n@b $P=2\npriority $P\n", "priority 2\n"},
 	    {"a", "$I= \\\nx ${N} { \\\n@a y \\\n@b z \\\n}\n$N=7\n$I\n", "x 7 { \ny \n}\n"},
 	    {"a", "x \\\n y\n", "x   y\n"},
-	    {"a", "$A=$A\nx $A\n", "x $A\n"}, /* it ends */
 	};
 	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
 		struct expansion *expansion = golden_allocate(sizeof *expansion);
@@ -374,6 +373,8 @@ START_TEST(parameters_that_grow_are_refused)
 	    "$E=${F}${F}${F}${F}${F}${F}${F}${F}${F}${F}\n$F=0123456789\nx $A\n";
 	struct expansion *expansion = golden_allocate(sizeof *expansion);
 	ck_assert(!expand(expansion, text));
+	memset(expansion, 0, sizeof *expansion);
+	ck_assert(!expand(expansion, "$A=$A\nx $A\n"));
 	free(expansion);
 }
 END_TEST

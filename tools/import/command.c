@@ -118,7 +118,7 @@ static enum code add_text(struct included *out, const char *path, const char *te
 		const size_t length = strcspn(text, "\n");
 		const char *word = text + strspn(text, BLANKS);
 		unsigned count = 0;
-		if (depth < DEPTH_MAX && strncmp(word, keyword, sizeof keyword - 1) == 0 &&
+		if (strncmp(word, keyword, sizeof keyword - 1) == 0 &&
 		    strcspn(word, " \t\n") <= sizeof keyword)
 			code = add_included(out, path, word, depth, &count, error);
 		if (code == CODE_OK && count == 0)
@@ -139,6 +139,11 @@ static enum code add_file(struct included *out, const char *path, unsigned depth
 		                 "%s: the keepalived configuration includes more than %d files; "
 		                 "perhaps one includes itself",
 		                 path, INCLUDED_FILES_MAX);
+	if (depth > DEPTH_MAX)
+		return error_set(
+		    error, CODE_TOO_LARGE,
+		    "%s: the includes are nested more than %d deep; perhaps a file includes itself",
+		    path, DEPTH_MAX);
 	char *kept = out->paths[out->file_count++];
 	(void)snprintf(kept, FILE_PATH_BYTES, "%s", path);
 	char *text = malloc(KEEPALIVED_BYTES);

@@ -12,8 +12,6 @@
 #include "config/value.h"
 #include "tools/import/keepalived/role.h"
 
-static const char NO_ROOM[] =
-    "Left out, as the role or the new configuration already has the maximum number of resources";
 static const char INVALID[] =
     "Left out, as a role cannot have this IP address: see failoverd-resource-vip(5)";
 static const char TAKEN[] =
@@ -33,14 +31,21 @@ static const char OTHER_MAC[] = "failoverd uses a different virtual MAC address 
 
 /* --- parts */
 
-/* Reserves room for one more resource or address. If there is none, notes that on `line` and
- * returns false. */
-static bool role_take_slot(struct keepalived *import, struct keepalived_role *role,
-                           struct block *line)
+/* Reserves room for one more resource or address. Returns false if there is none. */
+static bool role_take_slot(struct keepalived *import, struct keepalived_role *role)
 {
-	if (role->slots == CONFIG_ROLE_RESOURCES_MAX ||
-	    import->slot_count == CONFIG_RESOURCES_MAX) {
-		block_note(line, NO_ROOM);
+	if (role->slots == CONFIG_ROLE_RESOURCES_MAX) {
+		sheet_exceed(&import->sheet,
+		             "%.60s has more than %d addresses, routes and checks, the maximum for "
+		             "a role; split it into instances that are in no common sync group",
+		             role->source, CONFIG_ROLE_RESOURCES_MAX);
+		return false;
+	}
+	if (import->slot_count == CONFIG_RESOURCES_MAX) {
+		sheet_exceed(&import->sheet,
+		             "with %.60s there are more than %d addresses, routes and checks, the "
+		             "maximum for a cluster; divide the instances among several clusters",
+		             role->source, CONFIG_RESOURCES_MAX);
 		return false;
 	}
 	role->slots++;
@@ -75,7 +80,7 @@ struct part *role_add_action(struct keepalived *import, struct keepalived_role *
 	       memcmp(&part->action, action, sizeof *action) != 0)
 		part++;
 	if (part == role->parts + role->part_count) {
-		if (!role_take_slot(import, role, line))
+		if (!role_take_slot(import, role))
 			return NULL;
 		part = role_add(import, role, kind, role->source, action->name);
 		memcpy(&part->action, action, sizeof *action);
@@ -210,7 +215,7 @@ static void add_address(struct keepalived *import, struct keepalived_role *role,
 		block_note(line, INVALID);
 	} else if (is_taken(import, &address)) {
 		block_note(line, TAKEN);
-	} else if (role_take_slot(import, role, line)) {
+	} else if (role_take_slot(import, role)) {
 		struct part *part = part_for(import, role, instance, line);
 		import->addresses[import->address_count++] = address;
 		part->addresses[part->address_count++] = block_word(line, 0);
@@ -257,10 +262,11 @@ static void write_by_host(struct keepalived *import, const struct keepalived_rol
 		if (import->local_count++ < CONFIG_LOCALS_MAX)
 			sheet_key(&import->sheet, own, "%s", values[host]);
 		else
-			sheet_remark(&import->sheet,
-			             "%.60s: '%s = %s' is left out, as the configuration has the "
-			             "maximum number of per-node settings.",
-			             role->source, own, values[host]);
+			sheet_exceed(&import->sheet,
+			             "with %.60s the hosts differ in more than %d interfaces and "
+			             "routes, the maximum for a cluster; give the interfaces the "
+			             "same names on all hosts",
+			             role->source, CONFIG_LOCALS_MAX);
 	}
 }
 
@@ -300,7 +306,7 @@ void address_write(struct keepalived *import, const struct keepalived_role *role
 /* --- routes and rules, which keepalived writes as ip(8) does */
 
 /* Copies the leading words of a route that `ip` accepts, and returns their number. */
-static unsigned read_route(const struct block *line, char *out, size_t size)
+static unsigned read_route(struct sheet *sheet, const struct block *line, char *out, size_t size)
 {
 	static const char plain[] =
 	    "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./:";
@@ -310,8 +316,13 @@ static unsigned read_route(const struct block *line, char *out, size_t size)
 		if (*word == '\0' || word[strspn(word, plain)] != '\0' || strcmp(word, "or") == 0 ||
 		    strcmp(word, "no_track") == 0 || strcmp(word, "track_group") == 0)
 			break;
-		if (strlen(out) + strlen(word) + 2 > size)
+		if (strlen(out) + strlen(word) + 2 > size) {
+			sheet_exceed(sheet,
+			             "the route or rule '%.60s ...' has more than %d characters; "
+			             "delete it, and add it to the result by hand",
+			             out, (int)size - 1);
 			return 0;
+		}
 		text_append_item(out, size, " ", strcmp(word, "gw") == 0 ? "via" : word);
 	}
 	return count;
@@ -349,7 +360,7 @@ static void add_route(struct keepalived *import, struct keepalived_role *role, u
 {
 	struct action action;
 	char words[sizeof action.script / 2 - 24] = "";
-	const unsigned count = read_route(line, words, sizeof words);
+	const unsigned count = read_route(&import->sheet, line, words, sizeof words);
 	memset(&action, 0, sizeof action);
 	text_append(action.name, sizeof action.name, "%s", is_rule ? "rule" : "route");
 	if (count > 0 && !describe_value(line, words, is_rule, &action)) {

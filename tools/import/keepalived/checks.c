@@ -28,8 +28,6 @@ static const char FILE_VALUE[] =
 static const char SHARED[] =
     "keepalived ran this script once for all instances that track it. In failoverd each resource "
     "runs it, possibly at the same time: that matters if it restarts a service or counts processes";
-static const char NO_ROOM[] =
-    "Left out, as the role or the new configuration already has the maximum number of resources";
 
 #define PGREP "/usr/bin/pgrep "
 
@@ -87,12 +85,21 @@ static bool ask_for_pgrep(const char *script, struct action *action)
 	return true;
 }
 
-static bool ask_script(const struct keepalived *import, const char *name, struct block *definition,
+/* Returns whether the argument of a line of the check `name` fits into `size` bytes. */
+static bool fits(struct keepalived *import, const char *name, const struct block *line, size_t size)
+{
+	if (strlen(block_word(line, 1)) < size)
+		return true;
+	sheet_exceed(&import->sheet, "the %s of %.60s has more than %d characters; shorten it",
+	             block_word(line, 0), name, (int)size - 1);
+	return false;
+}
+
+static bool ask_script(struct keepalived *import, const char *name, struct block *definition,
                        struct action *action)
 {
 	struct block *line = block_last(definition, "script");
-	(void)name;
-	if (block_has(line, 1, "") || strlen(block_word(line, 1)) >= sizeof action->script)
+	if (block_has(line, 1, "") || !fits(import, name, line, sizeof action->script))
 		return false;
 	if (!ask_for_killall(block_use(line, 1), action) &&
 	    !ask_for_pgrep(block_word(line, 1), action))
@@ -117,8 +124,8 @@ static bool is_interface(const char *name)
 	       value_interface(name, valid, NULL) == CODE_OK;
 }
 
-static bool ask_interface(const struct keepalived *import, const char *name,
-                          struct block *definition, struct action *action)
+static bool ask_interface(struct keepalived *import, const char *name, struct block *definition,
+                          struct action *action)
 {
 	(void)definition;
 	(void)import;
@@ -127,7 +134,7 @@ static bool ask_interface(const struct keepalived *import, const char *name,
 	return is_interface(name);
 }
 
-static bool ask_process(const struct keepalived *import, const char *name, struct block *definition,
+static bool ask_process(struct keepalived *import, const char *name, struct block *definition,
                         struct action *action)
 {
 	struct block *line = block_last(definition, "process");
@@ -138,13 +145,11 @@ static bool ask_process(const struct keepalived *import, const char *name, struc
 }
 
 /* Builds a probe for a tracked file, which fails if the file holds any number but 0. */
-static bool ask_file(const struct keepalived *import, const char *name, struct block *definition,
+static bool ask_file(struct keepalived *import, const char *name, struct block *definition,
                      struct action *action)
 {
 	struct block *line = block_last(definition, "file");
-	(void)name;
-	(void)import;
-	if (!is_plain(block_word(line, 1)) || strlen(block_word(line, 1)) >= CONFIG_PATH_BYTES)
+	if (!is_plain(block_word(line, 1)) || !fits(import, name, line, CONFIG_PATH_BYTES))
 		return false;
 	(void)snprintf(action->script, sizeof action->script, "! grep -qs [1-9] %s",
 	               block_use(line, 1));
@@ -156,7 +161,7 @@ static const struct kind {
 	const char *keyword;
 	const char *definitions[2]; /* the keywords that define such a check */
 	int weight;                 /* the default weight */
-	bool (*ask)(const struct keepalived *import, const char *name, struct block *definition,
+	bool (*ask)(struct keepalived *import, const char *name, struct block *definition,
 	            struct action *action);
 } kinds[] = {
     {"track_script", {"vrrp_script"}, 0, ask_script},
@@ -244,10 +249,8 @@ static void add_check(const struct finding *at, struct action *action, struct bl
 {
 	struct keepalived_role *role = at->role;
 	struct part *part = role_add_action(at->import, role, PART_CHECK, action, at->host, line);
-	if (part == NULL) {
-		leave_out(line, definition, NO_ROOM);
+	if (part == NULL)
 		return;
-	}
 	if (runs_again(part, definition))
 		block_note(definition, SHARED);
 	part->definitions[at->host] = definition;

@@ -87,6 +87,13 @@ static struct keepalived_host *host_of(struct keepalived *import, const char *ad
 static void add_absent(struct keepalived *import, const char *address)
 {
 	char name[16];
+	if (import->host_count == MEMBERS_MAX) {
+		sheet_exceed(&import->sheet,
+		             "with the unicast_peer %s there are more than %d hosts, the maximum "
+		             "for a cluster; delete the hosts that need not take over",
+		             address, MEMBERS_MAX);
+		return;
+	}
 	struct keepalived_host *host = &import->hosts[import->host_count++];
 	(void)snprintf(name, sizeof name, "node%u", import->host_count);
 	host->name = names_add(&import->members, name);
@@ -109,8 +116,7 @@ static void add_peers(struct keepalived *import, unsigned host)
 				continue;
 			if (!has_address(import, address)) {
 				struct keepalived_host *owner = host_of(import, address);
-				if (instance != first ||
-				    (owner == NULL && import->host_count == MEMBERS_MAX))
+				if (instance != first)
 					continue;
 				if (owner != NULL)
 					memcpy(owner->address, address, sizeof address);
@@ -250,8 +256,14 @@ static enum code expand_for(struct expansion *expansion, const char *id, const c
 	if (!expand(expansion, text))
 		return error_set(error, CODE_TOO_LARGE,
 		                 "the keepalived file is too large to import: more than %d bytes "
-		                 "or %d lines after expanding its parameters",
-		                 KEEPALIVED_BYTES, LINES_MAX);
+		                 "or %d lines after expanding its parameters, or more than %d "
+		                 "parameters, or parameters that are nested more than %d deep",
+		                 KEEPALIVED_BYTES, LINES_MAX, PARAMETERS_MAX, EXPANSIONS_MAX);
+	if (expansion->lacks_id)
+		return error_set(error, CODE_TOO_LARGE,
+		                 "the file has @ lines for more than %d hosts, or for a host whose "
+		                 "name has more than %d characters; delete or rename those hosts",
+		                 MEMBERS_MAX, NAME_BYTES - 1);
 	return CODE_OK;
 }
 
@@ -359,6 +371,11 @@ static void add_instances(struct keepalived *import, unsigned host)
 		}
 		if (instance != NULL)
 			instance->on[host] = at;
+		else
+			sheet_exceed(&import->sheet,
+			             "with %.60s there are more than %d instances; divide them "
+			             "among several clusters",
+			             block_word(at, 1), INSTANCES_MAX);
 	}
 }
 
@@ -427,15 +444,11 @@ enum code keepalived_translate(struct keepalived *import, struct error *error)
 	write_head(import);
 	keepalived_find_notify_user(import);
 	keepalived_members(import);
-	enum code code = keepalived_roles(import, error);
-	if (code == CODE_OK)
-		code = keepalived_report(import, error);
-	if (code == CODE_OK && !sheet_is_whole(&import->sheet))
-		return error_set(error, CODE_TOO_LARGE,
-		                 "%.300s: the imported roles need more than the %d bytes that a "
-		                 "configuration may have",
-		                 import->sources[0].path, CONFIG_FILE_BYTES);
-	return code;
+	TRY(keepalived_roles(import, error));
+	TRY(keepalived_report(import, error));
+	if (sheet_check(&import->sheet, error) != CODE_OK)
+		return error_wrap(error, "%.200s", import->sources[0].path);
+	return CODE_OK;
 }
 
 void keepalived_free(struct keepalived *import)

@@ -82,8 +82,8 @@ struct keepalived {
  * parsed. */
 enum code keepalived_read(struct keepalived *import, const struct keepalived_source *sources,
                           unsigned count, struct error *error);
-/* Fills the sheet, after keepalived_read. Returns CODE_TOO_LARGE if the result exceeds the maximum
- * size of a configuration. */
+/* Fills the sheet, after keepalived_read. Returns CODE_TOO_LARGE if the sources exceed a limit of
+ * the importer or of a configuration. */
 enum code keepalived_translate(struct keepalived *import, struct error *error);
 void keepalived_free(struct keepalived *import);
 

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { EXPANSIONS_MAX = 8, WORK_MAX = 16 * KEEPALIVED_BYTES, WORK_EACH = 64 };
+enum { WORK_MAX = 16 * KEEPALIVED_BYTES, WORK_EACH = 64 };
 
 static const char BLANKS[] = " \t\r\f\v";
 static const char LETTERS[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz_0123456789";
@@ -55,7 +55,9 @@ static void note_id(struct expansion *to, const char *id, size_t length)
 	for (unsigned i = 0; i < to->id_count; i++)
 		if (strlen(to->ids[i]) == length && memcmp(to->ids[i], id, length) == 0)
 			return;
-	if (to->id_count < MEMBERS_MAX && length > 0 && length < NAME_BYTES)
+	if (to->id_count == MEMBERS_MAX || length >= NAME_BYTES)
+		to->lacks_id = true;
+	else if (length > 0)
 		memcpy(to->ids[to->id_count++], id, length);
 }
 
@@ -194,8 +196,8 @@ static bool expand_line(struct expansion *to, char *line, unsigned depth)
 	if (value != NULL)
 		return define(to, at, value, at + strlen(at));
 	mark(to, to->line, LINE_READ);
-	if (depth < EXPANSIONS_MAX && has_parameter(to, at))
-		return replace(to, at, depth);
+	if (has_parameter(to, at))
+		return depth < EXPANSIONS_MAX && replace(to, at, depth);
 	for (char *end = strchr(line, '\n'); end != NULL; end = strchr(end, '\n'))
 		*end = ' ';
 	if (*at == '\0')

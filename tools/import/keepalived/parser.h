@@ -18,6 +18,7 @@ enum {
 	/* the maximum size of the text, before and after expansion */
 	KEEPALIVED_BYTES = CONFIG_FILE_BYTES,
 	PARAMETERS_MAX = 256,
+	EXPANSIONS_MAX = 8,          /* how deep parameters may be nested */
 	PARAMETER_BYTES = 64 * 1024, /* the total size of all parameter names and values */
 	/* far more than real files have, yet few enough to compare pairwise */
 	LINES_MAX = 16 * 1024,
@@ -37,6 +38,7 @@ struct expansion {
 	unsigned line;       /* the current source line, from 0 */
 	unsigned id_count;
 	char ids[MEMBERS_MAX][NAME_BYTES]; /* the hosts named by @host, in order */
+	bool lacks_id;                     /* a host did not fit into `ids` */
 	unsigned parameter_count;
 	struct parameter parameters[PARAMETERS_MAX];
 	size_t used;

@@ -37,8 +37,6 @@ static const char ALONE[] =
     "address, so the imported role has only one node";
 static const char UNGROUPED[] = "Not all hosts have this sync group with the same instances. In "
 				"failoverd these instances always move together";
-static const char NO_ROOM[] =
-    "Left out, as the new configuration already has the maximum number of roles or resources";
 
 /* --- nodes */
 
@@ -295,9 +293,11 @@ static void write_sections(struct keepalived *import, const struct keepalived_ro
 
 static void write_role(struct keepalived *import, struct keepalived_role *role)
 {
-	if (import->role_names.count == ROLES_MAX || import->slot_count == CONFIG_RESOURCES_MAX) {
-		for (unsigned i = 0; i < (role->instance_count + 1) * MEMBERS_MAX; i++)
-			block_note_all(role_block(role, i / MEMBERS_MAX, i % MEMBERS_MAX), NO_ROOM);
+	if (import->role_names.count == ROLES_MAX) {
+		sheet_exceed(&import->sheet,
+		             "with %.60s there are more than %d roles, the maximum for a cluster; "
+		             "combine instances in sync groups",
+		             role->source, ROLES_MAX);
 		return;
 	}
 	for (unsigned host = 0; host < import->host_count; host++)

@@ -180,6 +180,11 @@ void sheet_key(struct sheet *sheet, const char *key, const char *format, ...)
 	(void)vsnprintf(value, sizeof value, format, arguments);
 	va_end(arguments);
 	(void)snprintf(start, sizeof start, "%-*s = ", KEY_WIDTH, key);
+	if (strlen(start) + strlen(value) >= CONFIG_LINE_BYTES - 1)
+		sheet_exceed(sheet,
+		             "the key `%s` needs more than the %d bytes of a line; shorten what it "
+		             "comes from",
+		             key, CONFIG_LINE_BYTES);
 	add_text(&buffer, start);
 	add_text(&buffer, value);
 	add_text(&buffer, "\n");
@@ -196,13 +201,7 @@ void sheet_cluster(struct sheet *sheet, const char *name)
 static void add_remark(struct sheet *sheet, const char *first, const char *other, char *text)
 {
 	const struct buffer buffer = remarks_of(sheet);
-	const size_t before = sheet->remarks_length;
-	if (sheet->remarks_left_out == 0)
-		add_comment(&buffer, first, other, text);
-	if (sheet->remarks_left_out > 0 || sheet->remarks_length == buffer.size) {
-		sheet->remarks_length = before;
-		sheet->remarks_left_out++;
-	}
+	add_comment(&buffer, first, other, text);
 }
 
 void sheet_remark(struct sheet *sheet, const char *format, ...)
@@ -247,23 +246,41 @@ static void write_text(const struct sink *sink, const char *text)
 	sink->write(sink->context, text, strlen(text));
 }
 
+void sheet_exceed(struct sheet *sheet, const char *format, ...)
+{
+	va_list arguments;
+	if (sheet->excess.code != CODE_OK)
+		return;
+	sheet->excess.code = CODE_TOO_LARGE;
+	va_start(arguments, format);
+	(void)vsnprintf(sheet->excess.text, sizeof sheet->excess.text, format, arguments);
+	va_end(arguments);
+	plain_make(sheet->excess.text);
+}
+
+enum code sheet_check(const struct sheet *sheet, struct error *error)
+{
+	if (sheet->excess.code != CODE_OK)
+		return error_set(error, CODE_TOO_LARGE, "%s", sheet->excess.text);
+	if (sheet->length == sizeof sheet->text)
+		return error_set(error, CODE_TOO_LARGE,
+		                 "the imported roles need more than %d bytes; import them in parts",
+		                 (int)sizeof sheet->text);
+	if (sheet->remarks_length == sizeof sheet->remarks)
+		return error_set(error, CODE_TOO_LARGE,
+		                 "the list of what has no equivalent needs more than %d bytes; "
+		                 "delete from the input what will not move to failoverd",
+		                 REMARKS_BYTES);
+	return CODE_OK;
+}
+
 void sheet_write(const struct sheet *sheet, const struct sink *sink)
 {
-	char last[64];
 	sink->write(sink->context, sheet->text, sheet->length);
 	if (sheet->remarks_length == 0)
 		return;
 	write_text(sink, "\n; What has no equivalent here, and what to do instead:\n;\n");
 	sink->write(sink->context, sheet->remarks, sheet->remarks_length);
-	(void)snprintf(last, sizeof last, "; - %u more remarks are omitted for lack of room\n",
-	               sheet->remarks_left_out);
-	if (sheet->remarks_left_out > 0)
-		write_text(sink, last);
-}
-
-bool sheet_is_whole(const struct sheet *sheet)
-{
-	return sheet->length < sizeof sheet->text;
 }
 
 bool sheet_can_hold(const char *value)

@@ -9,6 +9,7 @@
 
 #include "config/config.h"
 #include "config/print.h"
+#include "proto/base/error.h"
 
 /* --- unique, valid names */
 
@@ -32,7 +33,7 @@ struct sheet {
 	size_t urgent_length; /* the length of the urgent remarks, which come first */
 	/* set by the caller; if "", the user must fill it in */
 	char digest_key[CONFIG_DIGEST_KEY_BYTES];
-	unsigned remarks_left_out;
+	struct error excess; /* the first limit that the input has exceeded; CODE_OK if none */
 	char text[CONFIG_FILE_BYTES - REMARKS_BYTES];
 	char remarks[REMARKS_BYTES];
 };
@@ -58,12 +59,15 @@ void sheet_remark_more(struct sheet *sheet, char *text);
  * not urgent. */
 void sheet_make_urgent(struct sheet *sheet, size_t from);
 
-/* Writes the configuration and the remarks. */
-void sheet_write(const struct sheet *sheet, const struct sink *sink);
+/* Records that the input exceeds a limit, which fails the import. The text says what exceeds which
+ * limit, and what to do. The importer may continue without that part. */
+void sheet_exceed(struct sheet *sheet, const char *format, ...)
+    __attribute__((format(__printf__, 2, 3)));
+/* Returns CODE_TOO_LARGE if any part of the input is missing because of a limit. */
+enum code sheet_check(const struct sheet *sheet, struct error *error);
 
-/* Returns whether the whole configuration fitted into the sheet. Remarks that do not fit are only
- * counted. */
-bool sheet_is_whole(const struct sheet *sheet);
+/* Writes the configuration and the remarks, after sheet_check has passed. */
+void sheet_write(const struct sheet *sheet, const struct sink *sink);
 
 /* Whether a value fits into one line and reads back unchanged. */
 bool sheet_can_hold(const char *value);

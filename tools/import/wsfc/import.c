@@ -13,6 +13,8 @@
 #include "tools/import/wsfc/settings.h"
 #include "tools/import/wsfc/unused.h"
 
+#define SPLIT_ROLE "split it, or delete it from the export"
+
 /* --- the import */
 
 static void write_head(struct import *import)
@@ -64,12 +66,7 @@ enum code import_wsfc(struct import *import, const struct wsfc *wsfc, struct err
 		return error_set(
 		    error, CODE_SYSTEM,
 		    "out of memory while listing the unused values of the cluster export");
-	if (!sheet_is_whole(&import->sheet))
-		return error_set(
-		    error, CODE_TOO_LARGE,
-		    "the imported roles need more than the %d bytes that a configuration may have",
-		    CONFIG_FILE_BYTES);
-	return CODE_OK;
+	return sheet_check(&import->sheet, error);
 }
 
 /* --- groups */
@@ -191,8 +188,6 @@ enum {
 	PRIORITY_MAX = 10000,
 	HOURS = 24,
 	LIST_BYTES = 1500,
-	/* the longest list of role names to which one more may be added */
-	APART_BYTES = CONFIG_LINE_BYTES - 100,
 };
 
 /* Group types. Windows has some groups of its own; the groups that administrators create have types
@@ -222,9 +217,23 @@ static bool has_program(const struct wsfc_role *role)
 	return has_fate(role, FATE_SERVICE) || has_fate(role, FATE_PROCESS);
 }
 
+/* Returns the name of a new resource of the role, or NULL if the cluster has no room for it. */
+static const char *name_resource(struct import *import, const struct wsfc_role *role,
+                                 const char *source, bool is_small)
+{
+	const char *name = (is_small ? names_add_small : names_add)(&import->resources, source);
+	if (name == NULL)
+		sheet_exceed(&import->sheet,
+		             "with role \"%.100s\" there are more than %d resources, the maximum "
+		             "for a cluster; " DELETE_ROLES,
+		             role->group->name, NAMES_MAX);
+	return name;
+}
+
 /* Names a service's resource. A host runs a service only once, so roles that need the same service
  * share one resource. */
-static const char *name_service(struct import *import, struct part *part)
+static const char *name_service(struct import *import, const struct wsfc_role *role,
+                                struct part *part)
 {
 	const char *service = wsfc_text(part->source->parameters, "ServiceName");
 	for (unsigned i = 0; i < import->service_count; i++)
@@ -233,7 +242,7 @@ static const char *name_service(struct import *import, struct part *part)
 			return import->services[i].resource;
 		}
 	const char *name =
-	    names_add(&import->resources, *service != '\0' ? service : part->source->name);
+	    name_resource(import, role, *service != '\0' ? service : part->source->name, false);
 	if (name != NULL && *service != '\0')
 		import->services[import->service_count++] = (struct import_service){service, name};
 	return name;
@@ -270,20 +279,22 @@ static bool has_name(const struct wsfc_role *role, const char *name)
 	return false;
 }
 
-/* Names the health port resources. They start last, so that a load balancer finds the role only
- * when all of it is up. `count` is the number of resources so far. */
-static void name_ports(struct import *import, struct wsfc_role *role, unsigned count)
+/* Names the health port resources, and returns their number. They start last, so that a load
+ * balancer finds the role only when all of it is up. */
+static unsigned name_ports(struct import *import, struct wsfc_role *role)
 {
-	for (unsigned i = 0; i < role->part_count && count < CONFIG_ROLE_RESOURCES_MAX; i++) {
+	unsigned count = 0;
+	for (unsigned i = 0; i < role->part_count; i++) {
 		struct part *part = &role->parts[i];
 		if (role->is_beside || part->name == NULL || part_probe_port(part) == 0)
 			continue;
-		part->port = names_add_small(&import->resources, "health-port");
+		part->port = name_resource(import, role, "health-port", true);
 		count++;
 	}
+	return count;
 }
 
-/* Names the resources that are imported, up to the limit of a role. */
+/* Names the resources that are imported. */
 static void name_parts(struct import *import, struct wsfc_role *role)
 {
 	const struct part *address = find_address(import, role);
@@ -291,22 +302,26 @@ static void name_parts(struct import *import, struct wsfc_role *role)
 	if (role->is_beside) {
 		char name[2 * NAME_BYTES];
 		(void)snprintf(name, sizeof name, "beside %.*s", NAME_BYTES, role->group->name);
-		role->follow = names_add_small(&import->resources, name);
+		role->follow = name_resource(import, role, name, true);
 		count++;
 	}
-	for (unsigned i = 0; i < role->part_count && count < CONFIG_ROLE_RESOURCES_MAX; i++) {
+	for (unsigned i = 0; i < role->part_count; i++) {
 		struct part *part = &role->parts[i];
 		if (!is_resource(import, role, part, address))
 			continue;
 		const char *name = part->kind->fate == FATE_SERVICE
-		                       ? name_service(import, part)
-		                       : names_add_small(&import->resources, part->source->name);
+		                       ? name_service(import, role, part)
+		                       : name_resource(import, role, part->source->name, true);
 		if (name == NULL || has_name(role, name))
 			continue;
 		part->name = name;
 		count++;
 	}
-	name_ports(import, role, count);
+	if (count + name_ports(import, role) > CONFIG_ROLE_RESOURCES_MAX)
+		sheet_exceed(&import->sheet,
+		             "role \"%.100s\" needs more than %d resources, the maximum for a "
+		             "role; " SPLIT_ROLE,
+		             role->group->name, CONFIG_ROLE_RESOURCES_MAX);
 }
 
 /* --- the section of the role */
@@ -433,17 +448,18 @@ static void write_apart(struct import *import, const struct wsfc_role *role)
 	struct text list = text_begin(list_bytes, sizeof list_bytes);
 	const bool is_enforced = wsfc_number(import->wsfc->cluster.settings,
 	                                     "ClusterEnforcedAntiAffinity", NULL, 0) != 0;
+	unsigned classes = 1;
+	for (const char *at = wsfc_text(role->group->settings, "AntiAffinityClassNames");
+	     *at != '\0'; at++)
+		classes += *at == '\n';
+	if (classes > CLASSES_MAX)
+		sheet_exceed(&import->sheet,
+		             "role \"%.100s\" has more than %d AntiAffinityClassNames; delete some "
+		             "from the export",
+		             role->group->name, CLASSES_MAX);
 	for (unsigned i = 0; i < import->role_count; i++) {
 		if (!are_apart(role->group, import->roles[i].group))
 			continue;
-		if (list.length > APART_BYTES) {
-			sheet_remark(
-			    &import->sheet,
-			    "Role \"%.100s\": AntiAffinityClassNames: the list of roles to keep "
-			    "away from is incomplete, as it does not fit into one line.",
-			    role->group->name);
-			break;
-		}
 		text_add_item(&list, 0, import->roles[i].name);
 	}
 	if (list.length > 0)
@@ -569,13 +585,14 @@ void import_group(struct import *import, const struct wsfc_object *group)
 	else if (!has_program(&role))
 		remark_all(import, &role);
 	else if (import->role_count == ROLES_MAX)
-		sheet_remark(
-		    &import->sheet,
-		    "Role \"%.100s\": not imported, as failoverd supports at most %d roles.",
-		    group->name, ROLES_MAX);
+		sheet_exceed(&import->sheet,
+		             "with \"%.100s\" there are more than %d roles, the maximum for a "
+		             "cluster; " DELETE_ROLES,
+		             group->name, ROLES_MAX);
 	else
 		import_role(import, &role);
 	if (role.left_out > 0)
-		sheet_remark(&import->sheet, "Role \"%.100s\": %u of its resources are left out.",
-		             group->name, role.left_out);
+		sheet_exceed(&import->sheet,
+		             "role \"%.100s\" has more than %d resources; " SPLIT_ROLE, group->name,
+		             ROLE_PARTS_MAX);
 }

@@ -12,6 +12,8 @@
 #include "tools/import/output/sheet.h"
 #include "tools/import/wsfc/cluster.h"
 
+#define DELETE_ROLES "delete some roles from the export"
+
 struct import_node {
 	const struct wsfc_object *source;
 	const char *name; /* the node's name in the new configuration */
@@ -45,7 +47,7 @@ struct import {
 };
 
 /* Translates the cluster into *import, which must be zeroed except for sheet.digest_key. Returns
- * CODE_TOO_LARGE if the result exceeds the maximum size of a configuration. */
+ * CODE_TOO_LARGE if the cluster exceeds a limit of the importer or of a configuration. */
 enum code import_wsfc(struct import *import, const struct wsfc *wsfc, struct error *error);
 
 /* Writes the sections of the cluster and its members. */

@@ -135,10 +135,17 @@ static void write_addresses(struct import *import, const struct import_node *nod
 	struct text list = text_begin(list_bytes, sizeof list_bytes);
 	char address[ADDRESS_TEXT_BYTES];
 	unsigned count = 0;
-	for (unsigned i = 0; i < networks->count && count < PATHS_MAX; i++) {
+	for (unsigned i = 0; i < networks->count; i++) {
 		const char *key = address_in(import, node, networks->names[i], address);
 		if (key == NULL)
 			continue;
+		if (count == PATHS_MAX) {
+			sheet_exceed(&import->sheet,
+			             "with \"%.100s\" there are more than %d networks for "
+			             "heartbeats; set the Role of the others to 0 in the export",
+			             networks->names[i], PATHS_MAX);
+			break;
+		}
 		const struct wsfc_setting *of =
 		    import_interface(import, node, networks->names[i])->settings;
 		const struct wsfc_setting *network =
@@ -286,17 +293,24 @@ static void write_witness(struct import *import)
 void import_members(struct import *import)
 {
 	struct networks networks;
+	unsigned network_count = 0;
 	for (const struct wsfc_object *at = import->wsfc->nodes; at != NULL; at = at->next) {
 		if (import->node_count == MEMBERS_MAX) {
-			sheet_remark(
-			    &import->sheet,
-			    "Node \"%.100s\": left out, as a cluster has at most %d members.",
-			    at->name, MEMBERS_MAX);
+			sheet_exceed(&import->sheet,
+			             "with \"%.100s\" there are more than %d nodes, the maximum "
+			             "for a cluster; delete some from the export",
+			             at->name, MEMBERS_MAX);
 			continue;
 		}
 		import->nodes[import->node_count++] =
 		    (struct import_node){at, names_add(&import->members, at->name)};
 	}
+	for (const struct wsfc_object *at = import->wsfc->networks; at != NULL; at = at->next)
+		if (++network_count > NETWORKS_MAX)
+			sheet_exceed(&import->sheet,
+			             "there are more than %d networks; delete from the export "
+			             "those that no role and no heartbeat needs",
+			             NETWORKS_MAX);
 	find_networks(import, &networks);
 	write_cluster(import, &networks);
 	write_nodes(import, &networks);

@@ -46,10 +46,21 @@ static bool depends_on(const struct part *part, const struct part *other)
 static bool is_kept_service(const struct import *import, const struct part *part)
 {
 	const char *service = wsfc_text(part->source->parameters, "ServiceName");
-	bool is_kept = import->kept_count == NAMES_MAX;
+	bool is_kept = false;
 	for (unsigned i = 0; i < import->kept_count && !is_kept; i++)
 		is_kept = unit_may_be_same(import->kept[i], service);
 	return part->kind->fate == FATE_SERVICE && is_kept;
+}
+
+static void keep_service(struct import *import, const struct part *part)
+{
+	if (import->kept_count < NAMES_MAX)
+		import->kept[import->kept_count++] =
+		    wsfc_text(part->source->parameters, "ServiceName");
+	else
+		sheet_exceed(&import->sheet,
+		             "more than %d services stay in the Windows cluster; " DELETE_ROLES,
+		             NAMES_MAX);
 }
 
 static void keep(struct import *import, struct wsfc_role *role, struct part *part)
@@ -61,8 +72,7 @@ static void keep(struct import *import, struct wsfc_role *role, struct part *par
 		return;
 	part->is_kept = true;
 	if (part->kind->fate == FATE_SERVICE && !is_kept_service(import, part))
-		import->kept[import->kept_count++] =
-		    wsfc_text(part->source->parameters, "ServiceName");
+		keep_service(import, part);
 	if (is_program(part))
 		part->kind = &needed;
 	role->is_beside |= part->kind->fate == FATE_STAYS || is_access_point(part);
@@ -75,10 +85,7 @@ void removal_find_staying(struct import *import, struct wsfc_role *role)
 {
 	for (unsigned i = 0; i < role->part_count; i++) {
 		struct part *part = &role->parts[i];
-		/* If resources were left out of the role, keep every part, since they may depend on
-		 * any. */
-		if (role->left_out > 0 || is_kept_service(import, part) ||
-		    (!is_program(part) && !is_access_point(part)))
+		if (is_kept_service(import, part) || (!is_program(part) && !is_access_point(part)))
 			keep(import, role, part);
 	}
 	for (unsigned i = 0; i < role->part_count && role->is_beside; i++)

@@ -318,11 +318,16 @@ void follow_write(struct import *import, const struct wsfc_role *role)
 	for (unsigned i = 0; i < role->part_count; i++)
 		if (write_followed_instance(sheet, &role->parts[i]))
 			return;
-	for (unsigned i = 0, count = 0; i < role->part_count && count < ADDRESSES_MAX; i++) {
+	for (unsigned i = 0, count = 0; i < role->part_count; i++) {
 		if (role->parts[i].kind->fate != FATE_ADDRESS)
 			continue;
 		(void)add_address(import, &role->parts[i], &list, &address);
-		count++;
+		if (++count > ADDRESSES_MAX)
+			sheet_exceed(
+			    sheet,
+			    "role \"%.100s\" stays in the Windows cluster with more than %d "
+			    "addresses, too many to follow; delete some from the export",
+			    role->group->name, ADDRESSES_MAX);
 	}
 	if (list.length > 0)
 		sheet_key(sheet, "address", "%s", list.bytes);
@@ -587,9 +592,16 @@ static const char *write_match(struct import *import, const struct wsfc_role *ro
 	struct sheet *sheet = &import->sheet;
 	char path[CONFIG_PATH_BYTES];
 	int length = snprintf(path, sizeof path, "HKLM\\%s", key);
-	if (!begins_with_any(key, hives) || length >= (int)sizeof path ||
-	    import->matches.count == CONFIG_MATCHES_MAX)
+	if (!begins_with_any(key, hives))
 		return NULL;
+	if (length >= (int)sizeof path || import->matches.count == CONFIG_MATCHES_MAX) {
+		sheet_exceed(
+		    sheet,
+		    "the checkpoint %.100s does not fit: a cluster has at most %d, each of at most "
+		    "%d characters; delete it from the export, and set it on each node",
+		    key, CONFIG_MATCHES_MAX, (int)(sizeof path - sizeof "HKLM\\"));
+		return NULL;
+	}
 	while (path[length - 1] == '\\') /* a trailing backslash would name the default value */
 		path[--length] = '\0';
 	if (!sheet_can_hold(path) ||
@@ -690,15 +702,12 @@ bool role_reaches(const struct import *import, const struct wsfc_role *role,
 	return true;
 }
 
-static const char *instead_of(const struct import *import, const struct wsfc_role *role,
-                              const struct part *part)
+static const char *instead_of(const struct wsfc_role *role, const struct part *part)
 {
 	if (role->name == NULL || part->kind->fate != FATE_ADDRESS)
 		return part->kind->instead;
-	return role_reaches(import, role, part)
-	           ? "left out, as the role has too many resources"
-	           : "not imported, as not every node is in this address's network; clients have "
-	             "to use a DNS name that points to the owner";
+	return "not imported, as not every node is in this address's network; clients have "
+	       "to use a DNS name that points to the owner";
 }
 
 void part_remark(struct import *import, const struct wsfc_role *role, const struct part *part)
@@ -718,7 +727,7 @@ void part_remark(struct import *import, const struct wsfc_role *role, const stru
 		             subject, name, address_of(role), settings);
 		remark_kerberos(sheet, subject);
 	} else {
-		sheet_remark(sheet, "%s: %s.%s", subject, instead_of(import, role, part), settings);
+		sheet_remark(sheet, "%s: %s.%s", subject, instead_of(role, part), settings);
 	}
 	/* Put this remark first, because the imported role may not work without the resource. */
 	if (role->name != NULL && part->kind->fate != FATE_ADDRESS)

@@ -202,10 +202,10 @@ bool unused_remark(struct sheet *sheet, const cJSON *json)
 		    "their line numbers. Most are states, or defaults of Windows; check for any "
 		    "that you set yourself. Three dots replace a value that may be secret.");
 	if (list->surplus > 0)
-		sheet_remark(sheet,
-		             "Not imported, and too many to list: %lu values of the export, from "
-		             "line %d on.",
-		             (unsigned long)list->surplus, list->surplus_line);
+		sheet_exceed(sheet,
+		             "from line %d on, the export has too many unused values to list; "
+		             "delete the roles that failoverd cannot take over",
+		             list->surplus_line);
 	write_entries(sheet, list->entries, list->entries + list->count);
 	free(list);
 	return true;
