@@ -376,3 +376,15 @@ def test_one_playbook_serves_for_the_whole_life_of_a_cluster(site):
     for step in STEPS:
         print(f"--- {step.__name__}")
         step(*site)
+
+
+def test_one_run_replaces_the_witness(site):
+    cluster, ansible = site
+    ansible.must("new_cluster")
+    ansible.hosts["gamma"] = {**ansible.hosts["w1"], "failoverd_address": "10.0.0.14"}
+    ansible.hosts["w1"]["failoverd_state"] = "absent"
+    ansible.save()
+
+    ansible.must()
+
+    assert "w1" not in assert_healthy(cluster, "alpha", "beta", "gamma")

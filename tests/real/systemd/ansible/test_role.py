@@ -156,6 +156,25 @@ def test_hosts_that_wait_for_a_member_create_no_cluster_without_it(hosts):
     assert "members that the inventory lacks" in plan(hosts)["report"]["refusal"]
 
 
+@pytest.mark.parametrize("is_witness", [True, False])
+@pytest.mark.parametrize("names", [["delta"], ["delta", "epsilon"]])
+def test_a_member_that_joins_while_another_leaves_gets_the_last_file(hosts, names, is_witness):
+    hosts["gamma"]["leaves"] = True
+    hosts.update({name: {**fresh(name), "witness": is_witness} for name in names})
+    made = plan(hosts)
+    assert made["first_push"]["without"] == names
+    assert made["last_push"]["without"] == []
+    assert made["last_push"]["guests"] == ["beta", *names]
+
+
+def test_a_member_that_is_reinstalled_while_another_leaves_gets_the_last_file(hosts):
+    for host in hosts.values():
+        host["status"] = status(reachable=["alpha", "gamma"])
+    hosts["beta"] = {**fresh("beta"), "key": "new"}
+    hosts["gamma"]["leaves"] = True
+    assert plan(hosts)["last_push"]["guests"] == ["beta"]
+
+
 def test_an_interrupted_creation_continues_with_the_same_file(hosts):
     hosts["alpha"] = fresh("alpha")
     hosts["beta"].update(status={}, has_state=False)

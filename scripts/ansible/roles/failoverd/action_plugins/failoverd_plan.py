@@ -366,9 +366,10 @@ class Planner:
             if name in old
         )
 
-    def push(self, text, base):
-        """Returns the push of a file that replaces the leader's file `base`."""
-        guests = {host["name"]: host["host"] for host in self.running}
+    def push(self, text, base, running):
+        """Returns the push of a file that replaces the leader's file `base`, at a time when the
+        hosts `running` have a daemon."""
+        guests = {host["name"]: host["host"] for host in running}
         without = [name for name in members_of(text) if name not in guests]
         excused = {host["name"] for host in self.hosts if host["is_left_out"]}
         excused |= set(self.wish["without"])
@@ -392,7 +393,8 @@ class Planner:
         }
 
     def pushes(self, text, last_text):
-        """Returns the pushes before and after members leave; None for one that is not needed."""
+        """Returns the pushes before and after members leave; None for one that is not needed.
+        New members start between the two."""
         if not self.leader:
             return None, None
         differing = set(self.leader["status"]["differing"])
@@ -400,8 +402,8 @@ class Planner:
         differing -= set(self.wish["without"])
         is_due = differing or any(host["text"] != text for host in self.running)
         return (
-            self.push(text, self.leader["text"]) if is_due else None,
-            self.push(last_text, text) if last_text != text else None,
+            self.push(text, self.leader["text"], self.running) if is_due else None,
+            self.push(last_text, text, self.staying) if last_text != text else None,
         )
 
     def make(self):

@@ -116,6 +116,14 @@ def reachable(status):
     return [member["name"] for member in status["members"] if member["state"] in ("self", "up")]
 
 
+def differing(status):
+    return [
+        member["name"]
+        for member in status["members"]
+        if member["state"] == "up" and member["config_differs"]
+    ]
+
+
 def unseeded(status):
     """Returns the roles that wait for their first `seed`."""
     return [
@@ -280,11 +288,7 @@ class Member:
                 "has_quorum": status["quorum"]["seen"],
                 "is_healthy": status["healthy"] and not lacking_copies(status),
                 "reachable": reachable(status),
-                "differing": [
-                    member["name"]
-                    for member in status["members"]
-                    if member["state"] == "up" and member["config_differs"]
-                ],
+                "differing": differing(status),
                 "owned": sum(role["owner"] == status["self"] for role in status["roles"]),
             }
         return found
@@ -408,6 +412,8 @@ class Member:
         advice = "Take no other node down until `failoverd status` shows the copies in sync"
 
         def obstacle(status):
+            if names := sorted(set(differing(status)) & set(self.given["members"])):
+                return f"the configuration differs on {', '.join(names)}: run the playbook again"
             awaited = [text for text, is_made in lacking_copies(status).items() if is_made]
             return awaited and f"{'; '.join(awaited)}. {advice}"
 

@@ -50,6 +50,16 @@
         text: "{{ failoverd_plan.text }}"
       when: inventory_hostname in failoverd_plan.new
 
+    - name: Wait until the new members vote, before others leave
+      failoverd_member:
+        step: settle
+        timeout: "{{ failoverd_timeout }}"
+        members: "{{ failoverd_plan.members }}"
+      when:
+        - inventory_hostname in failoverd_plan.staying
+        - failoverd_plan.new | length > 0 and failoverd_plan.last_push is mapping
+        - not ansible_check_mode
+
     - name: Stop a member that leaves, and delete its key and state
       failoverd_member:
         step: retire
