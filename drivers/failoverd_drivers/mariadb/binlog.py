@@ -16,9 +16,12 @@ if TYPE_CHECKING:
 
 #: The header of an event has its type and its length. Its last four bytes are a checksum.
 HEADER, MAGIC_BYTES, CHECKSUM_BYTES = struct.Struct("<4xBII6x"), 4, 4
-GTID_BODY = struct.Struct("<QIB")
+GTID_BODY, LISTED_GTID = struct.Struct("<QIB"), struct.Struct("<IIQ")
+#: The lengths of the name of the database and of the variables, which precede a statement.
+QUERY_BODY = struct.Struct("<8xB2xH")
 # Event types.
 QUERY, STOP, XID, TABLE_MAP, XA_PREPARE, GTID, COMPRESSED_QUERY = 2, 3, 16, 19, 38, 162, 165
+GTID_LIST = 163
 #: Transaction flags: a single statement such as a schema change, and a step of an XA transaction.
 STANDALONE, XA = 1, 64 | 128
 
@@ -70,6 +73,25 @@ def begins(kind: int, event: bytes) -> "tuple[Gtid, int] | None":
 def gtids(path: str, start: int = MAGIC_BYTES) -> "Iterator[Gtid]":
     """The GTIDs of the transactions that begin in this file, complete or not."""
     return (found[0] for _, kind, event in events(path, start) if (found := begins(kind, event)))
+
+
+def state_at_start(path: str) -> "list[Gtid]":
+    """The gtid_binlog_state before a binary log. It follows the description of the format."""
+    with open(path, "rb") as file:
+        file.seek(MAGIC_BYTES)
+        while len(header := file.read(HEADER.size)) == HEADER.size:
+            kind, _, length = HEADER.unpack(header)
+            body = file.read(max(0, length - HEADER.size))
+            if kind == GTID_LIST:
+                count = int.from_bytes(body[:4], "little") & 0x0FFFFFFF
+                return list(LISTED_GTID.iter_unpack(body[4 : 4 + count * LISTED_GTID.size]))
+    raise ValueError(f"{path} has no list of GTIDs")
+
+
+def statement(event: bytes) -> bytes:
+    """The text of a QUERY event."""
+    database, variables = QUERY_BODY.unpack_from(event, HEADER.size)
+    return event[HEADER.size + QUERY_BODY.size + variables + database + 1 : -CHECKSUM_BYTES]
 
 
 class Transaction:

@@ -5,7 +5,7 @@ import os
 
 import driver
 from driver import Failure
-from failoverd_drivers.mariadb import access, donor, gtid, layout, preflight, relay, tls
+from failoverd_drivers.mariadb import access, donor, errant, gtid, layout, preflight, relay, tls
 from failoverd_drivers.mariadb.client import Connection, literal
 from failoverd_drivers.mariadb.server import ANSWER, Server, until
 
@@ -142,6 +142,9 @@ def follow(server: Server) -> None:
         return
     primary = access.peer(server, node, ANSWER)
     try:
+        relay.stop_receiving(server)
+        if primary.value("@@read_only") in ("0", "OFF"):  # before, it may have more to apply
+            errant.forget_harmless(server, gtid.parse(primary.value("@@gtid_binlog_state")))
         relay.apply_rest(server)
         reason = obstacle(server, primary) or receive(server, node, primary.link.host)
     except relay.Mismatch as failure:

@@ -196,6 +196,60 @@ def test_a_write_on_a_replica_is_noticed_and_costs_no_commit(pair, is_promoted):
     assert alpha.run("follow", PRIMARY="beta")["state"] == "diverged"
 
 
+@pytest.mark.parametrize(
+    "statements",
+    [
+        ["ANALYZE TABLE words"],
+        ["/* nightly */ analyze table words PERSISTENT FOR ALL", "FLUSH LOGS", "FLUSH PRIVILEGES"],
+        ["FLUSH TABLES", "OPTIMIZE TABLE words"],
+    ],
+    ids=["analyze", "rotated", "flush"],
+)
+@pytest.mark.parametrize("is_idle", [True, False])
+def test_a_statement_that_changes_no_data_costs_a_replica_no_copy(pair, statements, is_idle):
+    alpha, beta = pair
+    alpha.write("before")
+    has_applied(beta, {"before"})
+    beta.sql(*statements)
+    assert "follows" not in beta.status()
+    words = {"before"} if is_idle else {"before", "acknowledged"}
+    if not is_idle:
+        alpha.write("acknowledged")
+
+    facts = beta.run("follow", PRIMARY="alpha")
+
+    assert (facts["state"], facts["follows"]) == ("replica", "alpha")
+    alpha.write("after")
+    has_applied(beta, words | {"after"})
+    assert beta.value("@@gtid_binlog_state") == alpha.value("@@gtid_binlog_state")
+    assert alpha.status()["replica.beta"] == alpha.status()["position"]
+    restart(alpha)
+    beta.lead()
+    assert alpha.run("follow", PRIMARY="beta")["state"] == "replica"
+
+
+@pytest.mark.parametrize(
+    "write",
+    [
+        ["INSERT INTO words VALUES ('errant')"],
+        ["/* ANALYZE TABLE */ CREATE TABLE errant (a int)"],
+        ["/*! CREATE TABLE */ flush (a int)"],
+        ["INSERT INTO words VALUES ('errant')", "FLUSH LOGS"],
+        [
+            "INSERT INTO words VALUES ('errant')",
+            "FLUSH LOGS",
+            "PURGE BINARY LOGS BEFORE '2100-1-1'",
+        ],
+    ],
+    ids=["row", "comment", "executed comment", "rotated", "purged"],
+)
+def test_a_statement_that_changes_no_data_hides_no_write(pair, write):
+    _, beta = pair
+    beta.sql(*write, "ANALYZE TABLE words")
+    assert beta.run("follow", PRIMARY="alpha")["state"] == "diverged"
+    assert beta.run("rebuild", PRIMARY="alpha", MAY_REWIND="yes")["kept"] == "yes"
+
+
 def test_a_replica_that_lacks_a_row_has_diverged(pair):
     alpha, beta = pair
     alpha.write("row")
