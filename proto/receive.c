@@ -29,6 +29,7 @@
 #include "proto/policy/readiness.h"
 #include "proto/policy/rejoin.h"
 #include "proto/policy/request.h"
+#include "proto/replica/rewind.h"
 #include "proto/state/disarm.h"
 #include "proto/state/listed.h"
 #include "proto/state/peers.h"
@@ -256,6 +257,7 @@ void peers_receive(struct step *step, uint8_t sender, uint8_t path, const struct
 		membership_hear(step, sender, page);
 		if (page->stamp.incarnation != peer->heard.incarnation)
 			peer->highest_reported = 0;
+		rewind_hear(step, sender, page);
 		peer->heard = page->stamp;
 		peer->heard_at = step->now;
 		peer->fresh_until = fresh_until;

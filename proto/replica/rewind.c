@@ -9,15 +9,20 @@
  * and the new primary proves that it has watched the takeover without any such interruption:
  *
  *   - Its copy had caught up with the old primary, and has been running ever since.
- *   - It has been hearing a majority of the voters ever since, and none of these has restarted. So
- *     it has heard of every set that was committed, and knows that none has left it out.
+ *   - At the takeover it hears a majority of the voters that have been running ever since. One of
+ *     them knows the last set that was committed, so no set has left it out (R1).
  *   - No other node has owned the role in between, and no quorum was forced.
  *
  * The proof covers the old primary and the nodes that the proof of that one covered. A node is also
  * covered once it receives from the primary, because a driver lets no diverged copy do that.
  *
- * A machine that is restored together with its memory may see no interruption. Therefore the old
- * copy also refuses the rewind if the last set that it was in lacks the new primary.
+ * A voter that was silent in between shows by its pages that it has been running: they come from
+ * the same process, and its clock has kept pace. A machine that is restored together with its
+ * memory keeps its process, but loses the time since its snapshot. A store shows neither, so it has
+ * to answer all the time.
+ *
+ * An interruption that is shorter than a lease goes unseen. Therefore the old copy also refuses the
+ * rewind if the last set that it was in lacks the new primary.
  *
  * Some servers can rewind only in their crash recovery, so `start` may get the same leave, for the
  * same proof. Such a recovery may also cut off acknowledged writes that the primary has. The copy
@@ -57,15 +62,38 @@ static bool is_interrupted(const struct member *m, uint8_t r)
 	       proof->lineage != succession_lineage(&m->membership.stored);
 }
 
-static void drop_interrupted_voters(const struct step *step, struct rewind_proof *proof)
+void rewind_hear(struct step *step, uint8_t sender, const struct heartbeat *page)
 {
-	const struct member *m = step->m;
-	for (uint8_t p = 0; proof->voters >> p != 0; p++)
-		if (!peer_counts(m, p, step->now) ||
-		    m->peers[p].heard.incarnation != proof->incarnations[p])
-			proof->voters &= (uint16_t)~member_bit(p);
+	struct peer *peer = &step->m->peers[sender];
+	const struct span behind = instant_since(step->now, page->clock);
+	const bool has_lost_time =
+	    !page->has_clock || behind.ns - peer->clock_behind.ns > step->m->timing.lease.ns;
+	if (has_lost_time || !stamp_continues(page->stamp, peer->heard))
+		peer->interruptions++;
+	peer->clock_behind = behind;
 }
 
+/* A silent voter counts again once it has reported on the role, unless the voters have changed:
+ * later sets may then have been committed without it. */
+static void watch_voters(const struct step *step, uint8_t r, struct rewind_proof *proof)
+{
+	const struct member *m = step->m;
+	for (uint8_t p = 0; proof->voters >> p != 0; p++) {
+		const bool counts = peer_counts(m, p, step->now);
+		if (!counts)
+			proof->silent |= member_bit(p);
+		const bool is_doubtful =
+		    set_has(proof->silent, p) &&
+		    (m->setup->members[p].is_passive || proof->voters_id != m->voters_id);
+		if (is_doubtful || m->peers[p].interruptions != proof->interruptions[p])
+			proof->voters &= (uint16_t)~member_bit(p);
+		if (counts && instant_before(step->now, m->peers[p].roles[r].fresh_until))
+			proof->silent &= (uint16_t)~member_bit(p);
+	}
+	proof->silent &= proof->voters;
+}
+
+/* A voter that is silent now stays in the proof, since it has been watched from an earlier time. */
 static void establish(struct step *step, uint8_t r, uint8_t primary, uint16_t nodes)
 {
 	struct member *m = step->m;
@@ -73,13 +101,16 @@ static void establish(struct step *step, uint8_t r, uint8_t primary, uint16_t no
 	*proof = (struct rewind_proof){.nodes = nodes & (uint16_t)~member_bit(m->setup->self),
 	                               .epoch = m->roles[r].record.epoch,
 	                               .primary = primary,
-	                               .lineage = succession_lineage(&m->membership.stored)};
+	                               .lineage = succession_lineage(&m->membership.stored),
+	                               .voters_id = m->voters_id,
+	                               .voters = proof->silent,
+	                               .silent = proof->silent};
 	/* One node of a pair can change the set alone only after it has fenced the other. */
 	proof->needed = m->setup->is_pair ? 1 : quorum_of(m->voters.count);
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		if (peer_counts(m, p, step->now))
 			proof->voters |= member_bit(p);
-		proof->incarnations[p] = m->peers[p].heard.incarnation;
+		proof->interruptions[p] = m->peers[p].interruptions;
 	}
 }
 
@@ -89,7 +120,8 @@ static void update_as_owner(struct step *step, uint8_t r)
 	struct role *role = &m->roles[r];
 	struct replication *own = &role->replication;
 	uint16_t nodes = own->proof.nodes;
-	if (!is_under(role, m->setup->self) && set_size(own->proof.voters) < own->proof.needed)
+	const uint16_t heard = own->proof.voters & (uint16_t)~own->proof.silent;
+	if (!is_under(role, m->setup->self) && set_size(heard) < own->proof.needed)
 		nodes = 0;
 	if (own->lead.epoch == role->claim.epoch && own->lead.tracks) {
 		nodes |= own->status.connected;
@@ -150,7 +182,7 @@ void rewind_update(struct step *step, uint8_t r)
 		own->proof = (struct rewind_proof){.primary = NO_MEMBER};
 	if (has_forked)
 		return;
-	drop_interrupted_voters(step, &own->proof);
+	watch_voters(step, r, &own->proof);
 	if (owns(role) && instant_before(step->now, role->claim.lease_end))
 		update_as_owner(step, r);
 	else if (primary != NO_MEMBER && own->status.state == COPY_REPLICA)

@@ -9,6 +9,9 @@
 
 #include "proto/state/step.h"
 
+/* Notes whether the sender was interrupted between its last page and this one, which is newer. Call
+ * it before the page becomes the sender's `heard`. */
+void rewind_hear(struct step *step, uint8_t sender, const struct heartbeat *page);
 /* Collects or discards the evidence that a rewind is safe. Must be called in every step. */
 void rewind_update(struct step *step, uint8_t role);
 /* Returns whether this node, as the primary, can prove that it has all acknowledged writes of

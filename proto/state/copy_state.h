@@ -144,11 +144,12 @@ struct rewind_proof {
 	uint64_t epoch;
 	uint8_t primary;
 	uint32_t lineage;
-	/* The voters that have been heard ever since the proof was established, each in one
-	 * incarnation. */
-	uint16_t voters;
+	/* The voters that have shown no interruption since the proof was established, and those of
+	 * them that have yet to be heard again. */
+	uint16_t voters, silent;
+	uint64_t voters_id;
 	uint8_t needed; /* how many of `voters` made a majority when the proof was established */
-	uint32_t incarnations[MEMBERS_MAX];
+	uint32_t interruptions[MEMBERS_MAX]; /* as in struct peer */
 };
 
 /* An operator's last reload, restart or rebuild of the copy; see copy_command.c. */

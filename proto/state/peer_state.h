@@ -156,6 +156,10 @@ struct peer {
 	struct fencing fencing;
 	struct status_query status;
 	struct lag lag;
+	/* How often the peer was seen to restart or to lose time, and how far its clock was behind
+	 * the local one on its newest page; see rewind.c. */
+	uint32_t interruptions;
+	struct span clock_behind;
 	struct dropouts dropouts;                 /* also kept for this member itself */
 	struct peer_role_report roles[ROLES_MAX]; /* indexed like member.roles */
 };

@@ -255,8 +255,16 @@ REPLICAS = [
         REWIND,
         "proof->voters &= (uint16_t)~member_bit(p);",
         ";",
-        "a voter that was not heard all the time may have been restored",
+        "a voter that was interrupted may have been restored",
         RESTORES,
+    ),
+    Mutant(
+        "proof-outlasts-snapshot",
+        REWIND,
+        "has_lost_time ||",
+        "(has_lost_time && false) ||",
+        "a voter that has lost time may have been restored with its memory",
+        ("proto/rewind",),
     ),
     Mutant(
         "rewound-to-stale-primary",

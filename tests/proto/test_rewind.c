@@ -59,11 +59,45 @@ START_TEST(an_ordinary_takeover_inherits_the_proof_of_the_old_primary)
 }
 END_TEST
 
+/* C's next page, if C runs on. */
+static struct heartbeat *next_page(struct solo *s)
+{
+	struct heartbeat *page = calloc(1, sizeof *page);
+	page->stamp = s->m.peers[C].heard;
+	page->stamp.seq += 10;
+	page->has_clock = true;
+	page->clock.ns = s->now.ns - s->m.peers[C].clock_behind.ns;
+	return page;
+}
+
+START_TEST(a_voter_that_has_run_through_a_silence_still_counts)
+{
+	struct solo *s = follower(POSITION);
+	struct heartbeat *page = next_page(s);
+	const struct instant fresh_until = s->m.peers[C].fresh_until;
+	s->m.peers[C].fresh_until = s->now;
+	if (_i == 1) /* the primary is heard for a moment longer */
+		replicated_step(s);
+	lose_primary(s);
+	rewind_hear(solo_step(s), C, page);
+	s->m.peers[C].fresh_until = fresh_until;
+	take_over(s);
+	ck_assert(rewind_is_proven(&s->m, CLAIM_ROLE, B));
+	free(page);
+	free(s);
+}
+END_TEST
+
 enum gap {
 	NEVER_CAUGHT_UP,
 	COPY_RESTARTS,
 	VOTER_RESTARTS,
-	VOTER_IS_SILENT,
+	VOTER_REPEATS_INCARNATION,
+	VOTER_LOSES_TIME,
+	VOTER_STAYS_SILENT,
+	VOTER_HAS_NOT_REPORTED,
+	STORE_IS_SILENT,
+	VOTERS_CHANGE,
 	VOTERS_SHRINK,
 	OLD_REPORT,
 	OTHER_OWNER,
@@ -75,14 +109,24 @@ START_TEST(a_gap_in_which_something_could_be_restored_ends_the_proof)
 {
 	struct solo *s = follower(_i == NEVER_CAUGHT_UP ? POSITION + 1 : POSITION);
 	lose_primary(s);
-	s->m.peers[C].heard.incarnation += _i == VOTER_RESTARTS;
+	struct heartbeat *page = next_page(s);
+	page->stamp.incarnation += _i == VOTER_RESTARTS;
+	page->stamp.seq += _i == VOTER_REPEATS_INCARNATION ? UINT64_C(1) << 36 : 0;
+	page->clock.ns -= _i == VOTER_LOSES_TIME ? span_ms(2 * LEASE_MS).ns : 0;
+	s->setup.members[C].is_passive = _i == STORE_IS_SILENT;
 	s->role->record.epoch += _i == OTHER_OWNER;
 	s->m.membership.stored.id.force += _i == FORCE;
 	const struct instant fresh_until = s->m.peers[C].fresh_until;
-	if (_i == VOTER_IS_SILENT || _i == VOTERS_SHRINK || _i == OLD_REPORT)
+	if (_i >= VOTER_REPEATS_INCARNATION && _i <= OLD_REPORT)
 		s->m.peers[C].fresh_until = s->now;
 	hear_state(s, _i == COPY_RESTARTS ? COPY_STOPPED : COPY_REPLICA);
-	s->m.peers[C].fresh_until = fresh_until;
+	rewind_hear(solo_step(s), C, page);
+	free(page);
+	if (_i != VOTER_STAYS_SILENT && _i != OLD_REPORT)
+		s->m.peers[C].fresh_until = fresh_until;
+	if (_i == VOTER_HAS_NOT_REPORTED)
+		s->m.peers[C].roles[CLAIM_ROLE].fresh_until = s->now;
+	s->role->replication.proof.voters_id += _i == VOTERS_CHANGE;
 	if (_i == VOTERS_SHRINK)
 		solo_set_voters(s, "A");
 	if (_i == OLD_REPORT) {
@@ -227,6 +271,7 @@ int main(void)
 	const struct suite suite = {
 	    .name = "rewind",
 	    .loops = {{an_ordinary_takeover_inherits_the_proof_of_the_old_primary, 2},
+	              {a_voter_that_has_run_through_a_silence_still_counts, 2},
 	              {a_gap_in_which_something_could_be_restored_ends_the_proof, GAPS},
 	              {a_start_rewinds_only_with_the_proof_and_the_permit, LACKS},
 	              {a_rewind_needs_the_proof_and_a_primary_of_the_last_set,

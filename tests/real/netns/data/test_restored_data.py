@@ -262,6 +262,39 @@ def test_an_ordinary_takeover_rewinds_the_old_primary_even_after_a_reload(cluste
     assert not cluster.kept("alpha")
 
 
+def test_a_replica_that_was_cut_off_during_the_failure_rewinds_the_old_primary(cluster):
+    cluster.commit(100)
+    # alpha loses the witness first, so it cannot drop beta from the set.
+    cluster.isolate("w1")
+    cluster.isolate("beta")
+    insert = ["runuser", "-u", "postgres", "--", "psql", "-c", "CREATE TABLE unacknowledged ()"]
+    cluster.inside("alpha", ["sh", "-c", 'timeout 0.5 "$@" || true', "sh", *insert])
+    cluster.power_off("alpha")
+    cluster.wait_for(lambda: cluster.status("beta").heard() == {"beta"}, "beta hears nobody")
+    cluster.heal()
+    cluster.wait_up(ROLE, "beta", timeout=PATIENCE)
+    cluster.power_on("alpha")
+    assert cluster.wait_in_sync() == "beta" and cluster.count() == 100
+    assert not cluster.kept("alpha")
+    wait_healthy(cluster)
+
+
+def test_a_witness_that_is_restored_while_the_replica_is_cut_off_proves_nothing(cluster):
+    backups = [back_up_state(cluster, name) for name in ("alpha", "w1")]
+    cluster.isolate("beta")
+    cluster.commit(100)
+    for name in "alpha", "w1":
+        cluster.power_off(name)
+    for backup in backups:
+        restore_state(backup)
+    cluster.power_on("w1")
+    cluster.heal()
+    cluster.wait_up(ROLE, "beta", seen_by="beta", timeout=PATIENCE)
+    cluster.power_on("alpha")
+    assert cluster.wait_in_sync() == "beta" and has_kept_rows(cluster, "alpha", 100)
+    wait_problem(cluster, f"{KEPT} alpha", *cluster.members)
+
+
 def reinstall(cluster, *names):
     for name in names:
         cluster.power_off(name)
