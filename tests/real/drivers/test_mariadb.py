@@ -218,7 +218,7 @@ def test_a_statement_that_changes_no_data_costs_a_replica_no_copy(pair, statemen
 
     facts = beta.run("follow", PRIMARY="alpha")
 
-    assert (facts["state"], facts["follows"]) == ("replica", "alpha")
+    assert facts["state"] == "replica" and facts["follows"] == "alpha"
     alpha.write("after")
     has_applied(beta, words | {"after"})
     assert beta.value("@@gtid_binlog_state") == alpha.value("@@gtid_binlog_state")

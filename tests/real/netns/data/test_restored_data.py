@@ -263,19 +263,18 @@ def test_an_ordinary_takeover_rewinds_the_old_primary_even_after_a_reload(cluste
 
 
 def test_a_replica_that_was_cut_off_during_the_failure_rewinds_the_old_primary(cluster):
-    cluster.commit(100)
+    cluster.begin_writing()
+    cluster.ledger.wait_commit(server="alpha")
     # alpha loses the witness first, so it cannot drop beta from the set.
     cluster.isolate("w1")
     cluster.isolate("beta")
-    insert = ["runuser", "-u", "postgres", "--", "psql", "-c", "CREATE TABLE unacknowledged ()"]
-    cluster.inside("alpha", ["sh", "-c", 'timeout 0.5 "$@" || true', "sh", *insert])
-    cluster.power_off("alpha")
     cluster.wait_for(lambda: cluster.status("beta").heard() == {"beta"}, "beta hears nobody")
+    cluster.power_off("alpha")
     cluster.heal()
-    cluster.wait_up(ROLE, "beta", timeout=PATIENCE)
+    cluster.ledger.wait_commit(server="beta")
     cluster.power_on("alpha")
-    assert cluster.wait_in_sync() == "beta" and cluster.count() == 100
-    assert not cluster.kept("alpha")
+    assert cluster.wait_in_sync() == "beta" and not cluster.kept("alpha")
+    cluster.wait_log("alpha", "pg_rewind: Done!")
     wait_healthy(cluster)
 
 
