@@ -36,6 +36,8 @@ static const struct field {
      "names separated by commas, at most 511 characters"},
     {"reload", FIELD_FLAG, offsetof(struct control_request, reloads), 0, FLAG},
     {"document", FIELD_TEXT, offsetof(struct control_request, document), NAME_BYTES, NAME},
+    {"before", FIELD_NUMBER, offsetof(struct control_request, before), 0,
+     "the number of a line of the journal"},
     {"end", FIELD_FLAG, offsetof(struct control_request, ends), 0, FLAG},
     {"others_are_off", FIELD_FLAG, offsetof(struct control_request, others_are_off), 0, FLAG},
     {"keep_roles", FIELD_FLAG, offsetof(struct control_request, keeps_roles), 0, FLAG},

@@ -28,6 +28,7 @@ struct control_request {
 	struct span limit;    /* how long the client waits, or a maintenance lasts */
 	const char *reason;   /* the text of the --reason option */
 	const char *document; /* the name of the document that an ask or status request wants */
+	uint32_t before;      /* an ask for a journal wants only the lines before this one */
 	const char *cluster;  /* selects a cluster on a witness that serves many */
 	/* The next five fields describe the goal of an await request; see struct goal. `members`
 	 * are then the excused nodes. */

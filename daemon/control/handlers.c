@@ -416,7 +416,7 @@ static const struct {
 } documents[QUERY_SUBJECTS] = {
     [QUERY_STATUS] = {"status", false},  [QUERY_FACTS] = {"facts", false},
     [QUERY_CONFIG] = {"config", true},   [QUERY_JOURNAL] = {"journal", false},
-    [QUERY_CHECKED] = {"checked", true},
+    [QUERY_CHECKED] = {"checked", true}, [QUERY_SUMMARY] = {"summary", false},
 };
 
 /* Returns the document with this name, or 0 if the name is unknown. */
@@ -465,18 +465,17 @@ static void announce(const struct setup *setup, const char *cluster, struct cont
 	control_reply_json(client, json);
 }
 
-static void ask_one(const struct config *config, struct remote *remote,
-                    struct control_client *client, uint8_t member, enum query_subject document,
-                    struct span limit)
+static void ask_one(const struct call *call, uint8_t member, enum query_subject document)
 {
 	struct fetch_result result = {.member = member};
 	struct error error;
 
-	control_keep(client, true);
-	if (remote_ask(remote, client, member, document, limit, &error) == CODE_OK)
+	control_keep(call->client, true);
+	if (remote_ask_before(call->daemon->remote, call->client, member, document,
+	                      call->request->before, call->request->limit, &error) == CODE_OK)
 		return;
 	result.why = error.text;
-	ask_done(config, client, &result);
+	ask_done(call->daemon->config, call->client, &result);
 }
 
 void handle_ask(const struct call *call)
@@ -489,7 +488,7 @@ void handle_ask(const struct call *call)
 	if (document == 0) {
 		control_refuse(call->client,
 		               "ask: \"document\" is missing or unknown; expected status, facts, "
-		               "config, journal or checked");
+		               "config, journal, summary or checked");
 		return;
 	}
 	if (documents[document].needs_admin && !control_is_admin(call->client)) {
@@ -507,15 +506,15 @@ void handle_ask(const struct call *call)
 		            setup->members[passive].name);
 		return;
 	}
-	members |= (uint16_t)(1U << setup->self);
+	if (call->request->before == 0) /* the numbers of lines differ between journals */
+		members |= (uint16_t)(1U << setup->self);
 	if (passive != NO_MEMBER)
 		members &= (uint16_t) ~(1U << passive);
 	control_expect_many(call->client);
 	announce(setup, call->daemon->config->cluster, call->client, members);
 	for (uint8_t i = 0; i < setup->member_count; i++)
 		if ((members & 1U << i) != 0)
-			ask_one(call->daemon->config, call->daemon->remote, call->client, i,
-			        document, call->request->limit);
+			ask_one(call, i, document);
 }
 
 /* --- status and the daemon itself */

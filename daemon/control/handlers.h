@@ -100,7 +100,8 @@ void handle_plan_force(const struct call *call); /* changes nothing */
  * effect. */
 void handle_force_quorum(const struct call *call);
 
-/* Queries the named members, or all, and always this one. Replies at once with
+/* Queries the named members, or all, and this one too unless the request has `before`. Replies at
+ * once with
  * {"ok": true, "cluster": NAME, "self": NAME, "members": [NAME, ...]}. A line for each of these
  * follows, in any order: {"ok": true, "member": NAME, "text": DOCUMENT, ...} or
  * {"ok": false, "member": NAME, "error": MESSAGE}. */

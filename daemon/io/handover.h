@@ -33,6 +33,7 @@ enum handover_section {
 	HANDOVER_READINESS = 9,
 	HANDOVER_OBSERVATIONS = 10, /* see handover_carry */
 	HANDOVER_YIELDS = 11,
+	HANDOVER_CAUSES = 15,
 	/* keyed by name, for a start that judges a configuration edit */
 	HANDOVER_RUNNING_STRAYS = 20,
 };

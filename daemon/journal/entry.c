@@ -89,6 +89,44 @@ bool journal_is_about(const struct journal_entry *entry, const char *role, bool 
 	       (role == NULL || entry->role[0] == '\0' || strcmp(entry->role, role) == 0);
 }
 
+/* An event that is not listed is shown, so that a new kind of trouble is not hidden by default. */
+bool journal_is_routine(const char *event)
+{
+	static const char *const routine[] = {"acquired",
+	                                      "candidates",
+	                                      "failed",
+	                                      "fence-status-works",
+	                                      "fit",
+	                                      "join-over",
+	                                      "joined",
+	                                      "last-heartbeats",
+	                                      "last-votes",
+	                                      "may-vote",
+	                                      "member-restarted",
+	                                      "owner-leaving",
+	                                      "owner-seen",
+	                                      "probe-failed",
+	                                      "promise-lapsed",
+	                                      "released",
+	                                      "request-refused",
+	                                      "resource-down",
+	                                      "resource-up",
+	                                      "seeking",
+	                                      "unfit",
+	                                      "up-seen",
+	                                      "vote-freed",
+	                                      "vote-granted",
+	                                      "vote-refused",
+	                                      "waiting",
+	                                      "withdrawn",
+	                                      "witness-spare"};
+
+	for (size_t i = 0; i < sizeof routine / sizeof *routine; i++)
+		if (strcmp(event, routine[i]) == 0)
+			return true;
+	return false;
+}
+
 /* Computes a line's checksum. It detects damage but not forgery, as the key is not secret. */
 static void checksum(const char *line, size_t length, char digits[SUM_DIGITS + 1])
 {
@@ -152,7 +190,7 @@ size_t journal_encode(const struct journal_entry *entry, char line[JOURNAL_LINE_
 	return length + SUM_BYTES + 1;
 }
 
-static bool is_intact(const char *line, size_t length)
+bool journal_is_intact(const char *line, size_t length)
 {
 	char digits[SUM_DIGITS + 1];
 	if (length <= SUM_BYTES)
@@ -198,7 +236,7 @@ static void take_fields(const cJSON *json, struct journal_entry *entry)
 bool journal_decode(const char *line, size_t length, struct journal_entry *entry)
 {
 	memset(entry, 0, sizeof *entry);
-	cJSON *json = is_intact(line, length) ? cJSON_ParseWithLength(line, length) : NULL;
+	cJSON *json = journal_is_intact(line, length) ? cJSON_ParseWithLength(line, length) : NULL;
 	const bool is_known = cJSON_IsObject(json) &&
 	                      integer_of(json_get(json, "v")) == JOURNAL_VERSION &&
 	                      utc_parse(json_string(json, "time", ""), &entry->time_ms);
@@ -208,4 +246,24 @@ bool journal_decode(const char *line, size_t length, struct journal_entry *entry
 	}
 	cJSON_Delete(json);
 	return is_known;
+}
+
+/* A quote within a text is escaped, so these patterns match only keys. */
+struct journal_glimpse journal_peek(const char *line)
+{
+	static constexpr char sequence_key[] = ",\"seq\":";
+	static constexpr char event_key[] = ",\"event\":\"";
+	const char *sequence = strstr(line, sequence_key), *event = strstr(line, event_key);
+	struct journal_glimpse glimpse = {};
+
+	if (sequence != nullptr)
+		glimpse.sequence = strtoll(sequence + strlen(sequence_key), nullptr, 10);
+	if (event == nullptr)
+		return glimpse;
+	event += strlen(event_key);
+	const size_t length = strcspn(event, "\"");
+
+	if (length < sizeof glimpse.event)
+		memcpy(glimpse.event, event, length);
+	return glimpse;
 }

@@ -62,8 +62,21 @@ int64_t journal_number(const struct journal_entry *entry, const char *name);
  * an entry that does, because events of the cluster explain why roles move. The caller keeps
  * `is_known` for each journal; it starts as false. */
 bool journal_is_about(const struct journal_entry *entry, const char *role, bool *is_known);
+/* Returns whether a summary of the journal hides the event: it shows how members come to agree, or
+ * a step of a successful start or stop. */
+bool journal_is_routine(const char *event);
 
 /* Writes the line, a newline and a NUL; returns its length, or 0 without memory. */
 size_t journal_encode(const struct journal_entry *entry, char line[JOURNAL_LINE_BYTES]);
+/* Returns whether the checksum of a line without its newline is right. */
+bool journal_is_intact(const char *line, size_t length);
 /* Parses a line without its newline. Returns false if the line is damaged or of a later version. */
 bool journal_decode(const char *line, size_t length, struct journal_entry *entry);
+
+struct journal_glimpse {
+	int64_t sequence;
+	char event[JOURNAL_WORD_BYTES];
+};
+
+/* Finds two fields of a line, which ends with a NUL, without parsing or verifying the line. */
+struct journal_glimpse journal_peek(const char *line);

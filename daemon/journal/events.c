@@ -15,7 +15,6 @@
 #include "daemon/journal/dates.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/watchdog.h"
-#include "proto/base/quorum.h"
 #include "proto/explain/copies_view.h"
 #include "proto/explain/decision.h"
 
@@ -84,14 +83,11 @@ static void list_paths(struct journal_entry *entry, const struct member *member,
 	}
 }
 
-/* Lists each voter's last vote. A partition stops the votes about one lease before the lease
- * expires. If a majority still voted in the second half of the lease, the votes did not stop: they
- * took too long. */
+/* Lists each voter's last vote. */
 static void list_votes(struct journal_entry *entry, const struct member *member, uint8_t role)
 {
 	const struct setup *setup = member->setup;
 	const struct span lease = member->timing.lease;
-	unsigned voting = voters_contain(&member->voters, member->self_id), late = 0;
 	journal_set(entry->event, sizeof entry->event, "last-votes");
 	(void)snprintf(entry->text, sizeof entry->text, "%s: last votes:", setup->roles[role].name);
 	for (uint8_t i = 0; i < setup->member_count; i++) {
@@ -105,11 +101,9 @@ static void list_votes(struct journal_entry *entry, const struct member *member,
 		}
 		add_item(entry, " %s %" PRId64 " ms ago (took %" PRId64 " ms)", name,
 		         vote.age.ns / NS_PER_MS, vote.took.ns / NS_PER_MS);
-		voting += vote.age.ns < lease.ns / 2;
-		late += vote.took.ns > lease.ns / 2;
 	}
 	journal_add_number(entry, "lease_ms", lease.ns / NS_PER_MS);
-	if (late > 0 && voting >= quorum_of(member->voters.count))
+	if (causes_votes_were_late(member, role, (uint64_t)entry->epoch))
 		journal_set(entry->reason, sizeof entry->reason, "late");
 }
 
@@ -425,53 +419,41 @@ void journal_unable(struct journal *journal, const struct config *config, uint8_
 
 /* --- the daemon */
 
-enum ending {
-	ENDED_NEVER,
-	ENDED_START,
-	ENDED_BOOT,
-	ENDED_KILLED,
-	ENDED_OFTEN,
-	ENDED_POWER,
-	ENDED_WATCHDOG
-};
-
-/* How the previous daemon ended, judging by its last entry and the watchdog device. */
-static enum ending how_it_ended(const struct journal_entry *before, const char *device)
+enum last_exit journal_last_exit(const struct journal *journal, const char *device)
 {
+	const struct journal_entry *before = journal_previous(journal);
 	struct journal_entry now = {0};
 	struct watchdog_facts watchdog;
 	if (before == NULL)
-		return ENDED_NEVER;
+		return EXIT_WAS_NONE;
 	const bool was_orderly = strcmp(before->event, "daemon-ended") == 0;
 	dates_stamp(&now, dates_boot());
 	/* The lease clock starts at boot; not every system identifies the boot. */
 	if (before->clock_ms <= now.clock_ms && (before->boot == 0 || before->boot == now.boot))
-		return was_orderly ? ENDED_START : ENDED_KILLED;
+		return was_orderly ? EXIT_WAS_ORDERLY : EXIT_WAS_KILL;
 	if (was_orderly && strcmp(before->reason, "replaced") != 0)
-		return ENDED_BOOT;
+		return EXIT_WAS_REBOOT;
 	return platform_watchdog_query(device, &watchdog, NULL) == CODE_OK && watchdog.caused_boot
-	           ? ENDED_WATCHDOG
-	           : ENDED_POWER;
+	           ? EXIT_WAS_WATCHDOG
+	           : EXIT_WAS_POWER_LOSS;
 }
 
-void journal_begin(struct journal *journal, const struct config *config, bool is_crash_loop)
+void journal_begin(struct journal *journal, const struct config *config, enum last_exit ending)
 {
 	static const struct {
 		const char *reason, *fault;
 	} endings[] = {
-	    [ENDED_NEVER] = {"first-start", ""},
-	    [ENDED_START] = {"start", ""},
-	    [ENDED_BOOT] = {"boot", ""},
-	    [ENDED_KILLED] = {"killed", "; the previous daemon was killed or crashed"},
-	    [ENDED_POWER] = {"power-lost", "; the host had lost power, crashed or been reset"},
-	    [ENDED_WATCHDOG] = {"watchdog", "; the watchdog had reset the host"},
-	    [ENDED_OFTEN] =
+	    [EXIT_WAS_NONE] = {"first-start", ""},
+	    [EXIT_WAS_ORDERLY] = {"start", ""},
+	    [EXIT_WAS_REBOOT] = {"boot", ""},
+	    [EXIT_WAS_KILL] = {"killed", "; the previous daemon was killed or crashed"},
+	    [EXIT_WAS_POWER_LOSS] = {"power-lost",
+	                             "; the host had lost power, crashed or been reset"},
+	    [EXIT_WAS_WATCHDOG] = {"watchdog", "; the watchdog had reset the host"},
+	    [EXIT_WAS_CRASH_LOOP] =
 		{"crash-loop",
 	         "; the previous daemons kept crashing, so this one hands its roles over"},
 	};
-	const enum ending ending =
-	    is_crash_loop ? ENDED_OFTEN
-			  : how_it_ended(journal_previous(journal), config->watchdog_device);
 	const char *fault = endings[ending].fault;
 	struct journal_entry entry = {.level = fault[0] != '\0' ? LEVEL_WARNING : LEVEL_INFO,
 	                              .event = "daemon-started"};

@@ -8,10 +8,13 @@
 #include "config/config.h"
 #include "daemon/journal/journal.h"
 #include "daemon/resource/callbacks.h"
+#include "proto/cause/causes.h"
 #include "proto/member.h"
 
-/* Journals the daemon's start. `is_crash_loop` means that it starts only to hand its roles over. */
-void journal_begin(struct journal *journal, const struct config *config, bool is_crash_loop);
+/* Returns how the previous daemon ended, judging by its last entry and by the watchdog `device`. */
+enum last_exit journal_last_exit(const struct journal *journal, const char *device);
+/* Journals the daemon's start. */
+void journal_begin(struct journal *journal, const struct config *config, enum last_exit ending);
 /* Journals an orderly exit of the daemon; `reason` is one word. */
 void journal_end(struct journal *journal, const char *reason, const char *text);
 

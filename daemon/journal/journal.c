@@ -400,45 +400,68 @@ struct journal_tail {
 	bool is_reading, is_closed;
 	struct journal_entry *unwritten; /* owned while the thread reads */
 	size_t unwritten_count;
+	struct journal_part part;
 	char *text; /* owned; read but not taken yet */
 	struct instant read_at;
 };
 
-/* Appends the queued entries that have not reached the file meanwhile. The oldest lines are dropped
- * to make room. */
-static void add_unwritten(cJSON *lines, const struct journal_tail *tail, int64_t last)
+static bool is_in_part(struct journal_part part, int64_t sequence, const char *event)
 {
-	char line[JOURNAL_LINE_BYTES];
-	const cJSON *item;
-	size_t used = 0;
+	return (part.before == 0 || (uint64_t)sequence < part.before) &&
+	       !(part.is_summary && journal_is_routine(event));
+}
 
-	for (size_t i = 0; i < tail->unwritten_count; i++) {
-		struct journal_entry entry = tail->unwritten[i];
-		const size_t length = entry.sequence > last ? encode_named(&entry, line) : 0;
-
-		if (length == 0)
-			continue;
-		line[length - 1] = '\0'; /* the newline */
-		(void)cJSON_AddItemToArray(lines, cJSON_CreateString(line));
-	}
-	cJSON_ArrayForEach(item, lines) used += strlen(item->valuestring) + 1;
-	while (used > JOURNAL_TAIL_BYTES) {
-		used -= strlen(lines->child->valuestring) + 1;
+/* Appends a line. The oldest lines are dropped to make room; *used counts the bytes. */
+static void add_line(cJSON *lines, const char *line, size_t *used)
+{
+	if (cJSON_AddItemToArray(lines, cJSON_CreateString(line)))
+		*used += strlen(line) + 1;
+	while (*used > JOURNAL_TAIL_BYTES) {
+		*used -= strlen(lines->child->valuestring) + 1;
 		cJSON_DeleteItemFromArray(lines, 0);
 	}
 }
 
+/* Appends the queued entries that have not reached the file meanwhile. */
+static void add_unwritten(cJSON *lines, const struct journal_tail *tail, int64_t last, size_t *used)
+{
+	char line[JOURNAL_LINE_BYTES];
+
+	for (size_t i = 0; i < tail->unwritten_count; i++) {
+		struct journal_entry entry = tail->unwritten[i];
+		const bool is_wanted =
+		    entry.sequence > last && is_in_part(tail->part, entry.sequence, entry.event);
+		const size_t length = is_wanted ? encode_named(&entry, line) : 0;
+
+		if (length == 0)
+			continue;
+		line[length - 1] = '\0'; /* the newline */
+		add_line(lines, line, used);
+	}
+}
+
+/* An older part takes a pass over both files, so the lines are selected without being decoded. */
 static void read_in_thread(uv_work_t *work)
 {
 	struct journal_tail *tail = work->data;
 	struct journal_reader *reader = NULL;
-	int64_t last;
+	int64_t last = 0;
+	size_t used = 0;
+	cJSON *json = journal_reader_document(NULL, &last);
+	cJSON *lines = cJSON_GetObjectItemCaseSensitive(json, "lines");
 
-	if (journal_reader_open(&reader, tail->state_dir, NULL) == CODE_OK)
+	if (journal_reader_open(&reader, tail->state_dir, NULL) == CODE_OK &&
+	    tail->part.before == 0 && !tail->part.is_summary)
 		journal_reader_keep_last(reader, JOURNAL_TAIL_BYTES);
-	cJSON *json = journal_reader_document(reader, &last);
+	for (const char *line; reader != NULL && (line = journal_reader_line(reader)) != NULL;) {
+		const struct journal_glimpse glimpse = journal_peek(line);
+
+		last = glimpse.sequence;
+		if (is_in_part(tail->part, glimpse.sequence, glimpse.event))
+			add_line(lines, line, &used);
+	}
 	journal_reader_close(reader);
-	add_unwritten(cJSON_GetObjectItemCaseSensitive(json, "lines"), tail, last);
+	add_unwritten(lines, tail, last, &used);
 	tail->text = cJSON_PrintUnformatted(json);
 	cJSON_Delete(json);
 }
@@ -474,20 +497,24 @@ struct journal_tail *journal_tail_open(uv_loop_t *loop, const char *state_dir)
 	return tail;
 }
 
-char *journal_tail_take(struct journal_tail *tail, const struct journal *journal)
+char *journal_tail_take(struct journal_tail *tail, const struct journal *journal,
+                        struct journal_part part)
 {
-	char *text;
-
 	if (tail->is_reading)
 		return NULL;
-	text = tail->text;
+	char *text = tail->text;
+	const bool is_fresh =
+	    instant_since(platform_now(), tail->read_at).ns <= span_ms(FRESH_MS).ns;
+
+	/* Another member's part waits for that member. */
+	if (text != NULL && is_fresh &&
+	    (part.before != tail->part.before || part.is_summary != tail->part.is_summary))
+		return NULL;
 	tail->text = NULL;
-	if (instant_since(platform_now(), tail->read_at).ns > span_ms(FRESH_MS).ns) {
-		cJSON_free(text);
-		text = NULL;
-	}
-	if (text != NULL)
+	if (text != NULL && is_fresh)
 		return text;
+	cJSON_free(text);
+	tail->part = part;
 	tail->unwritten = copy_unwritten(journal, &tail->unwritten_count);
 	/* Without this, each thread that has ever read the tail would retain several times the
 	 * tail's size in memory. */

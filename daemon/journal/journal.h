@@ -67,6 +67,12 @@ enum {
 	JOURNAL_TAIL_BYTES = 128 * 1024,
 };
 
+/* Selects the lines of which the last JOURNAL_TAIL_BYTES are sent. */
+struct journal_part {
+	uint64_t before; /* only the lines before the one with this number; 0: all */
+	bool is_summary; /* only the lines that journal_is_routine does not name */
+};
+
 struct journal_tail;
 
 /* Creates a reader of the journal's last lines. Returns NULL if memory runs out. */
@@ -74,6 +80,7 @@ struct journal_tail *journal_tail_open(uv_loop_t *loop, const char *state_dir);
 /* Returns the text of a journal_reader_document that includes the entries of `journal` that are not
  * in the file yet; the caller frees it with cJSON_free. Returns NULL while the lines are being
  * read; call again later. */
-char *journal_tail_take(struct journal_tail *tail, const struct journal *journal);
+char *journal_tail_take(struct journal_tail *tail, const struct journal *journal,
+                        struct journal_part part);
 /* Frees the tail once no read is in progress. Accepts NULL. */
 void journal_tail_close(struct journal_tail *tail);

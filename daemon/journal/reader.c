@@ -174,6 +174,25 @@ bool journal_reader_next(struct journal_reader *reader, struct journal_entry *en
 	return false;
 }
 
+const char *journal_reader_line(struct journal_reader *reader)
+{
+	size_t length = 0;
+	const char *line = next_line(reader, &length);
+	while (line != nullptr && !journal_is_intact(line, length))
+		line = next_line(reader, &length);
+	return line;
+}
+
+bool journal_reader_find(struct journal_reader *reader, bool (*is_wanted)(const char *event),
+                         struct journal_entry *entry)
+{
+	size_t length = 0;
+	for (const char *line; (line = next_line(reader, &length)) != nullptr;)
+		if (is_wanted(journal_peek(line).event) && journal_decode(line, length, entry))
+			return true;
+	return false;
+}
+
 cJSON *journal_reader_document(struct journal_reader *reader, int64_t *last)
 {
 	cJSON *json = cJSON_CreateObject(), *lines = cJSON_AddArrayToObject(json, "lines");

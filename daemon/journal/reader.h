@@ -23,6 +23,13 @@ enum code journal_reader_open(struct journal_reader **reader, const char *state_
 void journal_reader_keep_last(struct journal_reader *reader, uint64_t bytes);
 /* Reads the next entry, skipping damaged lines. Returns false at the end of the journal. */
 bool journal_reader_next(struct journal_reader *reader, struct journal_entry *entry);
+/* As journal_reader_next, but skips the entries whose event `is_wanted` refuses, which is much
+ * faster than decoding them. */
+bool journal_reader_find(struct journal_reader *reader, bool (*is_wanted)(const char *event),
+                         struct journal_entry *entry);
+/* Returns the next undamaged line without decoding it, or NULL at the end. It is
+ * borrowed until the next call. */
+const char *journal_reader_line(struct journal_reader *reader);
 /* Reads all that is left, in the form that members send each other: {"lines": [...], "now": LINE},
  * where LINE is an empty entry that dates the others. *last is the sequence number of the last
  * line, or 0. The caller frees the result. A NULL reader has no lines. */

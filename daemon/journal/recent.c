@@ -10,7 +10,7 @@
 /* Each list ends with NULL. */
 static const char *const protocol_steps[] = {
     "vote-granted", "vote-refused",   "vote-freed",      "seeking",  "withdrawn", "candidates",
-    "last-votes",   "promise-lapsed", "last-heartbeats", "may-vote", NULL};
+    "last-votes",   "promise-lapsed", "last-heartbeats", "may-vote", "cause",     NULL};
 static const char *const commands[] = {
     "command",    "command-done", "wanted",      "paused",           "resumed",
     "restarting", "cleared",      "maintenance", "maintenance-over", NULL};

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/text.h"
 #include "proto/explain/decision.h"
 
 static const char ROLE[] = "FAILOVERD_ROLE=";
@@ -15,7 +16,7 @@ static const char ROLE[] = "FAILOVERD_ROLE=";
 /* What can be lost and come back. */
 enum subject { SUBJECT_NONE, SUBJECT_QUORUM, SUBJECT_MEMBER };
 
-static const struct event {
+static const struct noticed {
 	enum event_id id; /* 0 if the decision causes no notice */
 	enum subject subject;
 	bool is_back;
@@ -61,7 +62,7 @@ enum event_id notice_id(enum decision_kind kind)
 /* A member that starts hears every other one for the first time, which is not a recovery. */
 static bool needs_notice(struct notice_past *past, const struct decision *decision)
 {
-	const struct event *event = &events[decision->kind];
+	const struct noticed *event = &events[decision->kind];
 	if (event->subject == SUBJECT_NONE)
 		return event->id != 0;
 	if (event->subject == SUBJECT_MEMBER && decision->peer >= MEMBERS_MAX)
@@ -133,6 +134,26 @@ bool notice_make(const struct config *config, struct notice_past *past,
 		add(notice, "FAILOVERD_MEMBER=", setup->members[decision->peer].name);
 	finish(notice, time, text);
 	return true;
+}
+
+void notice_add_cause(struct notice *notice, const struct causes *causes,
+                      const struct decision *decision)
+{
+	const struct setup *setup = causes->member->setup;
+	const uint8_t role = setup_role_of(setup, decision->role);
+	const bool is_afterwards =
+	    decision->kind == DECISION_UP || decision->kind == DECISION_UNOWNED;
+	char text[CAUSE_TEXT_BYTES];
+	if (role == setup->role_count || (!is_afterwards && !events[decision->kind].has_reason))
+		return;
+	const struct cause *cause = is_afterwards ? causes_last(causes, role)
+	                                          : causes_ending(causes, role, decision->epoch);
+	if (cause == nullptr || !cause_is_ending(cause->code))
+		return;
+	memcpy(text, cause->text, sizeof text);
+	plain_make(text);
+	add(notice, "FAILOVERD_CAUSE=", cause_row(cause->code)->word);
+	add(notice, "FAILOVERD_CAUSE_TEXT=", text);
 }
 
 void notice_make_stray(const struct config *config, const struct stray_notice *stray, int64_t time,

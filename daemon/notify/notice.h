@@ -10,6 +10,7 @@
 
 #include "config/config.h"
 #include "daemon/platform/host_log.h"
+#include "proto/cause/causes.h"
 #include "proto/explain/decision.h"
 
 enum { NOTICE_BYTES = 1024, NOTICE_WORDS_MAX = 16 };
@@ -37,6 +38,9 @@ enum event_id notice_id(enum decision_kind kind);
 bool notice_make(const struct config *config, struct notice_past *past,
                  const struct decision *decision, const char *text, int64_t time,
                  struct notice *notice);
+/* Adds the recorded cause to the notice of a role that is down, or that is up again. */
+void notice_add_cause(struct notice *notice, const struct causes *causes,
+                      const struct decision *decision);
 
 /* A resource was found on this host without a claim to its role, or is gone again. */
 struct stray_notice {

@@ -260,9 +260,12 @@ void notifier_send(struct notifier *notifier, const struct decision *decision, c
 	struct notice notice;
 	if (notifier == NULL)
 		return;
-	if (notice_make(notifier->settings.config, &notifier->past, decision, text, wall_clock_s(),
-	                &notice))
-		submit(notifier, &notice);
+	if (!notice_make(notifier->settings.config, &notifier->past, decision, text, wall_clock_s(),
+	                 &notice))
+		return;
+	if (notifier->settings.causes != NULL)
+		notice_add_cause(&notice, notifier->settings.causes, decision);
+	submit(notifier, &notice);
 }
 
 void notifier_send_stray(struct notifier *notifier, const struct stray_notice *stray)

@@ -29,6 +29,7 @@ struct notifier_settings {
 	uv_loop_t *loop;
 	const struct config *config; /* all pointers are borrowed until closed */
 	struct log *log;
+	const struct causes *causes; /* may be NULL */
 	const char *state_dir;
 };
 

@@ -25,6 +25,7 @@ enum {
 	/* However often a document is asked for, it is rebuilt at most once in this time. */
 	AGAIN_MS = 1000,
 	AGAIN_CONNECTIONS_MS = 50, /* shorter, as the list of connections is only copied */
+	AGAIN_PART_MS = 50,        /* for the next part of a journal */
 	/* No new edition is made while a member has asked for a piece this recently, since that
 	 * member would have to start over. */
 	CONTINUES_MS = 500,
@@ -172,7 +173,8 @@ static void ask(struct remote *remote, struct fetch *fetch)
 {
 	struct query *question = &fetch->asked;
 
-	*question = (struct query){.document = fetch->document, .edition = fetch->edition};
+	*question = (struct query){
+	    .document = fetch->document, .edition = fetch->edition, .before = fetch->before};
 	if (fetch->edition == 0)
 		question->wanted = fetch->known == 0 ? UINT16_MAX : 1;
 	while (fetch->edition != 0 && fetch->has[question->first])
@@ -375,15 +377,14 @@ static void tick(void *context)
 		timer_set(remote->fetch_timer, span_ms(TICK_MS));
 }
 
-enum code remote_ask(struct remote *remote, void *asker, uint8_t member,
-                     enum query_subject document, struct span limit, struct error *error)
-{
-	return remote_poll(remote, asker, member, document, 0, limit, error);
-}
+/* What a fetch asks for; see struct fetch. */
+struct wish {
+	enum query_subject document;
+	uint64_t known, before;
+};
 
-enum code remote_poll(struct remote *remote, void *asker, uint8_t member,
-                      enum query_subject document, uint64_t known, struct span limit,
-                      struct error *error)
+static enum code add_fetch(struct remote *remote, void *asker, uint8_t member, struct wish wish,
+                           struct span limit, struct error *error)
 {
 	const enum code code = check_peer(remote, member, error);
 	struct fetch *fetch = remote->fetches;
@@ -397,13 +398,34 @@ enum code remote_poll(struct remote *remote, void *asker, uint8_t member,
 		                 "too many queries are in progress: retry in a moment");
 	fetch->asker = asker;
 	fetch->member = member;
-	fetch->document = (uint8_t)document;
-	fetch->known = known;
+	fetch->document = (uint8_t)wish.document;
+	fetch->known = wish.known;
+	fetch->before = wish.before;
 	fetch->until = instant_plus(platform_now(), limit);
 	fetch->patience = span_ms(PATIENCE_MS);
 	begin_next(remote, member);
 	timer_set(remote->fetch_timer, span_ms(TICK_MS));
 	return CODE_OK;
+}
+
+enum code remote_ask(struct remote *remote, void *asker, uint8_t member,
+                     enum query_subject document, struct span limit, struct error *error)
+{
+	return add_fetch(remote, asker, member, (struct wish){document, 0, 0}, limit, error);
+}
+
+enum code remote_ask_before(struct remote *remote, void *asker, uint8_t member,
+                            enum query_subject document, uint64_t before, struct span limit,
+                            struct error *error)
+{
+	return add_fetch(remote, asker, member, (struct wish){document, 0, before}, limit, error);
+}
+
+enum code remote_poll(struct remote *remote, void *asker, uint8_t member,
+                      enum query_subject document, uint64_t known, struct span limit,
+                      struct error *error)
+{
+	return add_fetch(remote, asker, member, (struct wish){document, known, 0}, limit, error);
 }
 
 void remote_forget(struct remote *remote, const void *asker)
@@ -426,15 +448,30 @@ static bool is_too_old(const struct document *document, uint8_t number, struct i
 	       instant_since(now, document->continued_at).ns >= span_ms(CONTINUES_MS).ns;
 }
 
-/* Builds or refreshes a document. Returns false if it is not ready yet. */
-static bool make(struct remote *remote, uint8_t number, struct instant now)
+/* Returns whether the document has to be kept, although `member` asks for another part of it: it
+ * is new, or another member is still fetching it. */
+static bool is_in_use(const struct document *document, uint8_t member, struct instant now)
 {
+	const struct span age = instant_since(now, document->made_at);
+	const struct span idle =
+	    instant_since(now, instant_later(document->made_at, document->continued_at));
+
+	if (document->made_for == member)
+		return age.ns < span_ms(AGAIN_PART_MS).ns;
+	return age.ns < span_ms(OLDEST_MS).ns && idle.ns < span_ms(CONTINUES_MS).ns;
+}
+
+/* Builds or refreshes a document. Returns false if it is not ready yet. */
+static bool make(struct remote *remote, const struct answers_waiting *waiting, uint64_t before,
+                 struct instant now)
+{
+	const uint8_t number = waiting->question.document;
 	struct document *document = &remote->answers.documents[number];
 	const struct remote_hooks *hooks = &remote->settings.hooks;
 	const uint8_t self = remote->settings.config->setup.self;
 	struct buffer made = {0};
 
-	if (!hooks->make(hooks->context, (enum query_subject)number, &made))
+	if (!hooks->make(hooks->context, (enum query_subject)number, before, &made))
 		return false;
 	if (made.has_failed || made.length > REPLY_BYTES_MAX)
 		buffer_clear(&made);
@@ -446,6 +483,8 @@ static bool make(struct remote *remote, uint8_t number, struct instant now)
 	free(document->bytes);
 	document->bytes = made.text;
 	document->length = (uint32_t)made.length;
+	document->before = before;
+	document->made_for = waiting->way.member;
 	document->made_at = now;
 	document->continued_at = INSTANT_PAST;
 	/* Expire the facts, since those built before the check lack its findings. */
@@ -454,11 +493,16 @@ static bool make(struct remote *remote, uint8_t number, struct instant now)
 	return true;
 }
 
-/* Returns the document for a query about `edition`. Returns NULL if there is none, or, with
- * *is_later set, if it is not ready yet. */
-static const struct document *find_document(struct remote *remote, uint8_t number, uint64_t edition,
+/* Returns the document for a query. Returns NULL if there is none, or, with *is_later set, if it is
+ * not ready yet. */
+static const struct document *find_document(struct remote *remote,
+                                            const struct answers_waiting *waiting,
                                             struct instant now, bool *is_later)
 {
+	const uint8_t number = waiting->question.document;
+	const uint64_t edition = waiting->question.edition;
+	const uint64_t before =
+	    number == QUERY_JOURNAL || number == QUERY_SUMMARY ? waiting->question.before : 0;
 	struct document *document;
 
 	*is_later = false;
@@ -467,8 +511,11 @@ static const struct document *find_document(struct remote *remote, uint8_t numbe
 	document = &remote->answers.documents[number];
 	if (edition != 0 && edition == document->edition)
 		document->continued_at = now;
+	else if (before != document->before)
+		*is_later = is_in_use(document, waiting->way.member, now) ||
+		            !make(remote, waiting, before, now);
 	else if (is_too_old(document, number, now))
-		*is_later = !make(remote, number, now);
+		*is_later = !make(remote, waiting, before, now);
 	return document->length == 0 || *is_later ? NULL : document;
 }
 
@@ -520,8 +567,7 @@ static void send_one(struct remote *remote, struct answers_waiting *waiting, str
 {
 	struct query *question = &waiting->question;
 	bool is_later;
-	const struct document *document =
-	    find_document(remote, question->document, question->edition, now, &is_later);
+	const struct document *document = find_document(remote, waiting, now, &is_later);
 	struct reply_piece piece = {.seq = question->stamp.seq, .document = question->document};
 	unsigned bit = 0;
 

@@ -26,6 +26,8 @@ struct document {
 	char *bytes;      /* owned; may be NULL */
 	uint32_t length;  /* 0 if there is no document */
 	uint64_t edition; /* changes with the bytes; 0: not made yet */
+	uint64_t before;  /* as in the query for which it was made */
+	uint8_t made_for; /* the member that sent that query */
 	struct instant made_at, continued_at;
 };
 
@@ -78,6 +80,7 @@ struct fetch {
 	bool is_asking; /* false while another document from the same member comes first */
 	struct instant until;
 	uint64_t known; /* the edition that the asker already has; see remote_poll */
+	uint64_t before;
 
 	char *bytes; /* owned */
 	uint32_t length;
@@ -117,8 +120,9 @@ struct remote_hooks {
 	void (*send)(void *context, uint8_t member, uint8_t path, const uint8_t *datagram,
 	             size_t length);
 	/* Appends a document to the empty `out`, or nothing if this member has none. Returns false
-	 * if the document is not ready yet. */
-	bool (*make)(void *context, enum query_subject document, struct buffer *out);
+	 * if the document is not ready yet. `before` is as in struct query. */
+	bool (*make)(void *context, enum query_subject document, uint64_t before,
+	             struct buffer *out);
 	/* Called once for each fetch that was begun and not forgotten. */
 	void (*done)(void *context, void *asker, const struct fetch_result *result);
 };
@@ -151,6 +155,10 @@ void remote_receive(struct remote *remote, const struct message *message);
  * *error says why the member cannot be asked. */
 enum code remote_ask(struct remote *remote, void *asker, uint8_t member,
                      enum query_subject document, struct span limit, struct error *error);
+/* As remote_ask, for the lines of a journal before the one with the number `before`. */
+enum code remote_ask_before(struct remote *remote, void *asker, uint8_t member,
+                            enum query_subject document, uint64_t before, struct span limit,
+                            struct error *error);
 /* Fetches a document from a member, unless the asker's edition `known` (0 for none) is still the
  * newest; then the fetch fails after one piece. The result is delivered as by remote_ask. */
 enum code remote_poll(struct remote *remote, void *asker, uint8_t member,

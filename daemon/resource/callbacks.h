@@ -41,6 +41,7 @@ struct resource_change {
 	struct span unchecked;
 	uint32_t failure;   /* the sequence number of a shared resource's failure; otherwise 0 */
 	bool is_optional;   /* the role can be up without this resource */
+	bool is_maintained; /* the resource or its role is in maintenance */
 	const char *reason; /* one word; may be NULL */
 	const char *text;   /* human-readable */
 };

@@ -747,6 +747,7 @@ static void add_role(cJSON *list, const struct status_health *health,
 	json_bool(json, "owner_unknown", view->owner == NO_MEMBER && !outlook->self.quorum);
 	json_text(json, "phase", status_phase(from, view, now), view->owner != NO_MEMBER);
 	json_text(json, "planned", planned_word(status_planned(from, view, now)), true);
+	status_change(json, from, view->setup_role, now);
 	status_addresses(json, from->config, view->setup_role);
 	json_member(json, "next", setup,
 	            configured ? outlook->exposures[view->setup_role].next : NO_MEMBER);

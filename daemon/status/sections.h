@@ -138,3 +138,9 @@ void status_faults(const struct status_health *health, const struct status_sourc
 
 void status_host(cJSON *json, const struct status_health *health, const struct status_sources *from,
                  struct instant now);
+
+/* --- change.c */
+
+/* Adds the last change of the role with this index in the setup. */
+void status_change(cJSON *role, const struct status_sources *from, uint8_t index,
+                   struct instant now);

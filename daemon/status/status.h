@@ -35,6 +35,7 @@
 #include "daemon/status/first_finding.h"
 #include "daemon/vote_store/passive.h"
 #include "proto/base/clock.h"
+#include "proto/cause/causes.h"
 #include "proto/explain/copies_view.h"
 #include "proto/explain/forecast.h"
 #include "proto/explain/planned.h"
@@ -60,6 +61,7 @@ struct status_sources {
 	const struct resource_reports *resource_reports;
 	const struct activities *activities;
 	const struct planned *planned;
+	const struct causes *causes;
 	const struct matcher *matcher; /* may be NULL where nothing is compared */
 	const struct hosts *hosts;
 	const struct fencer *fencer;

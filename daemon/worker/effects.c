@@ -26,6 +26,31 @@ enum { HAND_OVER_MS = 3 };
  * resources. */
 enum { EXPECTED_FOR_MS = 5000 };
 
+static const char *find_detail(const void *context, uint8_t role, enum cause_code code)
+{
+	const struct host_role *known = &((const struct daemon *)context)->roles[role];
+
+	if (code == CAUSE_FAILED)
+		return known->failure;
+	return code == CAUSE_PENALTY ? host_role_text(known, CONDITION_PENALTY)
+	                             : host_role_bar(known, 0);
+}
+
+enum code effects_open_causes(struct daemon *daemon, struct error *)
+{
+	struct shared_memory *memory = daemon->self_fencing.memory;
+	const enum last_exit last_exit =
+	    memory != nullptr && atomic_load(&memory->worker_task) == WORKER_HANDS_OVER
+		? EXIT_WAS_CRASH_LOOP
+		: journal_last_exit(daemon->journal, daemon->config.watchdog_device);
+
+	causes_init(&daemon->causes, &daemon->member,
+	            (struct cause_host){last_exit, daemon, find_detail});
+	daemon->cause_log = (struct cause_log){&daemon->causes, daemon->journal, daemon->handover};
+	cause_log_restore(&daemon->cause_log, daemon->state_dir);
+	return CODE_OK;
+}
+
 static void explain(struct daemon *daemon, const struct effect *effect)
 {
 	const struct setup *setup = &daemon->config.setup;
@@ -381,6 +406,7 @@ static void send_pages(struct daemon *daemon, struct heartbeat *page)
 	for (bool is_first = true; next_page(daemon, now, page); is_first = false) {
 		if (page == &daemon->page && !is_closing(daemon))
 			add_reports(daemon, is_first, now);
+		causes_fill_page(&daemon->causes, page, now);
 		if (statement_add(&daemon->statement, page, daemon->secret, &error) != CODE_OK)
 			log_write(daemon->log, LEVEL_ERROR, "a heartbeat page was not sent: %s",
 			          error.text);
@@ -489,4 +515,6 @@ void effects_apply(struct daemon *daemon)
 	if (daemon->effects.ask_witness)
 		ask_witness(daemon);
 	apply_turn(daemon, 1);
+	if (!is_closing(daemon))
+		cause_log_write(&daemon->cause_log);
 }

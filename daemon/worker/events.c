@@ -80,12 +80,13 @@ static void decide(struct daemon *daemon, struct event *event, struct effects *e
 	recorder_step(daemon->recorder, event, effects);
 	if (effects->broken != NULL)
 		end_broken(daemon, event->kind, effects->broken);
+	causes_step(&daemon->causes, event, effects);
 }
 
 static void apply(struct daemon *daemon)
 {
 	journal_set_planned(daemon->journal, &daemon->config.setup,
-	                    planned_update(&daemon->planned, &daemon->member));
+	                    planned_update(&daemon->planned, &daemon->causes));
 	standby_update(daemon->standby);
 	effects_apply(daemon);
 }
@@ -652,6 +653,8 @@ static void changed(void *context, const struct resource_change *change)
 	const struct daemon *daemon = context;
 
 	journal_resource(daemon->journal, &daemon->config, change);
+	if (!is_closing(daemon))
+		cause_log_resource(&daemon->cause_log, change);
 }
 
 static bool may_act(void *context, uint8_t role)

@@ -25,6 +25,7 @@
  *   │  ├─ witness              the store of the passive one, read by another process
  *   │  ├─ recorder             what enters the member, for `replay`
  *   │  ├─ journal              what happened, for `history` and `why`; command_log adds to it
+ *   │  ├─ causes, cause_log    why each role changed
  *   │  ├─ matcher              what should be the same on all nodes of a role
  *   │  ├─ hosts                wall clocks and versions of the members
  *   │  ├─ yield_record         the roles that the previous worker left to other nodes
@@ -66,6 +67,7 @@
 #include "daemon/fence/unfencer.h"
 #include "daemon/io/handover.h"
 #include "daemon/io/log.h"
+#include "daemon/journal/cause_log.h"
 #include "daemon/journal/recorder/recorder.h"
 #include "daemon/notify/notifier.h"
 #include "daemon/notify/states.h"
@@ -162,6 +164,8 @@ struct daemon {
 	struct resource_reports resource_reports;
 	struct activities activities;
 	struct planned planned;
+	struct causes causes;
+	struct cause_log cause_log;
 	struct net *net;                 /* owned */
 	uint64_t reserved_write;         /* the result of member_use_reserve */
 	struct store *store;             /* owned */
@@ -213,6 +217,8 @@ static inline bool is_closing(const struct daemon *daemon)
 
 /* --- effects.c */
 
+/* Prepares the records of why roles change. Must follow the journal, and precede the first step. */
+enum code effects_open_causes(struct daemon *daemon, struct error *error);
 /* Applies daemon->effects. Never steps the member: results come back later, as events. */
 void effects_apply(struct daemon *daemon);
 /* Reports the end of a penalty that an earlier worker had reported. Called after EVENT_PENALTY;

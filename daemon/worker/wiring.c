@@ -68,6 +68,7 @@ static struct status_sources status_sources(void *context)
 	    .resource_reports = &daemon->resource_reports,
 	    .activities = &daemon->activities,
 	    .planned = &daemon->planned,
+	    .causes = &daemon->causes,
 	    .matcher = daemon->matcher,
 	    .hosts = &daemon->hosts,
 	    .fencer = &daemon->fencer,
@@ -374,6 +375,7 @@ static enum code open_notifier(struct daemon *daemon, struct error *error)
 {
 	const struct notifier_settings settings = {
 	    .loop = &daemon->loop,
+	    .causes = &daemon->causes,
 	    .config = &daemon->config,
 	    .log = daemon->log,
 	    .state_dir = daemon->state_dir,
@@ -461,7 +463,8 @@ static void add_text(struct buffer *out, char *text)
 	cJSON_free(text);
 }
 
-static bool make_document(void *context, enum query_subject document, struct buffer *out)
+static bool make_document(void *context, enum query_subject document, uint64_t before,
+                          struct buffer *out)
 {
 	struct daemon *daemon = context;
 	const struct status_sources sources = status_sources(context);
@@ -480,7 +483,9 @@ static bool make_document(void *context, enum query_subject document, struct buf
 		                            : facts_config(sources.config);
 		break;
 	case QUERY_JOURNAL:
-		text = journal_tail_take(daemon->journal_tail, daemon->journal);
+	case QUERY_SUMMARY:
+		text = journal_tail_take(daemon->journal_tail, daemon->journal,
+		                         (struct journal_part){before, document == QUERY_SUMMARY});
 		if (text == NULL)
 			return false;
 		add_text(out, text);
@@ -690,6 +695,7 @@ enum code wiring_open(struct daemon *daemon, enum wiring_phase phase, struct err
 	    {BEFORE_MEMBER, open_guard_link},
 	    {BEFORE_RUNNER, open_recorder},
 	    {BEFORE_RUNNER, open_journal},
+	    {BEFORE_RUNNER, effects_open_causes},
 	    {BEFORE_RUNNER, events_open_self_fencing},
 	    {BEFORE_RUNNER, open_strays},
 	    {BEFORE_RUNNER, events_open_net},

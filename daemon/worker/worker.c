@@ -403,9 +403,7 @@ static void begin_heartbeats(struct daemon *daemon)
 bool daemon_run(struct daemon *daemon)
 {
 	const struct setup *setup = &daemon->config.setup;
-	struct shared_memory *memory = daemon->self_fencing.memory;
-	const bool hands_over =
-	    memory != NULL && atomic_load(&memory->worker_task) == WORKER_HANDS_OVER;
+	const enum last_exit last_exit = daemon->causes.host.last_exit;
 	const struct observed_parts parts = {
 	    .setup = setup,
 	    .handover = daemon->handover,
@@ -429,7 +427,7 @@ bool daemon_run(struct daemon *daemon)
 		    daemon->log, LEVEL_ERROR,
 		    "the edited configuration was refused, so the earlier one still applies: %s",
 		    daemon->refusal);
-	journal_begin(daemon->journal, &daemon->config, hands_over);
+	journal_begin(daemon->journal, &daemon->config, last_exit);
 	observations_carry(&parts, HANDOVER_LOAD);
 	handover_clear(daemon->handover, HANDOVER_OBSERVATIONS);
 	events_resume_maintenance(daemon);
@@ -437,7 +435,7 @@ bool daemon_run(struct daemon *daemon)
 	slow_stops_turn(&daemon->self_fencing.slow_stops);
 	begin_heartbeats(daemon);
 	guard_link_ready(&daemon->guard_link);
-	if (hands_over)
+	if (last_exit == EXIT_WAS_CRASH_LOOP)
 		hand_over(daemon);
 	(void)uv_run(&daemon->loop, UV_RUN_DEFAULT);
 	effects_wake_writers(daemon, true);

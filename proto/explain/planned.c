@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Follows each role from holder to holder. Heartbeats do not say why a role is released, so a
- * release is judged once, when it is first seen. The work then counts as planned until the role is
- * up, something fails, or nothing happens for as long as a promise lasts.
+ * Follows each role from holder to holder. Work begins with the record of a planned release. It
+ * then counts as planned until the role is up, something fails, or nothing happens for as long as a
+ * promise lasts.
  */
 #include "proto/explain/planned.h"
 
 #include "proto/explain/copies_view.h"
-#include "proto/policy/fitness.h"
 #include "proto/policy/placement.h"
 #include "proto/policy/request.h"
 #include "proto/policy/scheduler.h"
@@ -21,33 +20,24 @@ enum { RECONNECT_MS = 10000 };
 struct said {
 	bool is_fresh;
 	bool is_troubled; /* the node's lease has expired, or its stop has failed */
-	bool is_placed;
 	enum claim_state claim;
 	enum role_phase phase;
-	enum condition_effect effect;
 	uint8_t failures;
-	uint16_t penalty;
 	uint64_t epoch, successor;
-	struct instant at;
 };
 
-static struct said said_here(const struct member *m, uint8_t r, struct instant now)
+static struct said said_here(const struct member *m, uint8_t r)
 {
 	const struct role *role = &m->roles[r];
 	const struct claim *claim = &role->claim;
 	const bool is_releasing = claim->state == CLAIM_RELEASING;
 	return (struct said){.is_fresh = true,
 	                     .is_troubled = claim->may_run || (is_releasing && claim->forced),
-	                     .is_placed = claim->policy.placed,
 	                     .claim = claim->state,
 	                     .phase = role->phase,
-	                     .effect =
-	                         claim->state == CLAIM_HOLDING ? ALLOWS : fitness_effect(m, r, now),
 	                     .failures = role->failures,
-	                     .penalty = role->penalty,
 	                     .epoch = claim->epoch,
-	                     .successor = claim->state == CLAIM_NONE ? claim->successor : 0,
-	                     .at = now};
+	                     .successor = claim->state == CLAIM_NONE ? claim->successor : 0};
 }
 
 static struct said said_by(const struct member *m, uint8_t r, uint8_t node, struct instant now)
@@ -55,24 +45,15 @@ static struct said said_by(const struct member *m, uint8_t r, uint8_t node, stru
 	const struct peer_role_report *heard = &m->peers[node].roles[r];
 	const struct role_report *report = &heard->report;
 	if (node == m->setup->self)
-		return said_here(m, r, now);
+		return said_here(m, r);
 	return (struct said){.is_fresh = heard->known && report->is_candidate &&
 	                                 instant_before(now, heard->fresh_until),
 	                     .is_troubled = report->may_run || report->expired,
-	                     .is_placed = report->placed,
 	                     .claim = report->claim,
 	                     .phase = report->phase,
-	                     .effect = report->effect,
 	                     .failures = report->failures,
-	                     .penalty = report->penalty,
 	                     .epoch = report->claim_epoch,
-	                     .successor = report->successor,
-	                     .at = heard->at};
-}
-
-static bool has_penalty(const struct said *said)
-{
-	return said->penalty != 0 && said->penalty != PENALTY_UNKNOWN;
+	                     .successor = report->successor};
 }
 
 static bool is_stopped(const struct member *m, uint8_t r)
@@ -105,57 +86,14 @@ static void begin(struct planned_role *role, const struct member *m, uint8_t r,
 	extend(role, m);
 }
 
-/* --- a release */
-
-/* Returns false if a follower of role `r` is down or has a penalty, which can make the leader
- * move. */
-static bool are_followers_well(const struct planned *planned, const struct member *m, uint8_t r)
-{
-	for (uint8_t f = 0; f < m->setup->role_count; f++) {
-		const struct planned_role *follower = &planned->roles[f];
-		if (f == r || scheduler_head(m->setup, f) != r || follower->is_stopped)
-			continue;
-		const struct said said = said_by(m, f, planned->roles[r].node, m->now);
-		if (has_penalty(&said) || (!follower->is_up && follower->work == PLANNED_NONE))
-			return false;
-	}
-	return true;
-}
-
-/* Returns true if a release looks like a planned move. `said` is the first report in which the node
- * no longer holds the role. A node that was silent before that report may have lost its lease. */
-static bool is_moved(const struct planned *planned, const struct member *m, uint8_t r,
-                     const struct said *said)
-{
-	const struct planned_role *role = &planned->roles[r];
-	if (!said->is_fresh || said->is_troubled || said->failures > role->failures_there ||
-	    instant_since(said->at, role->held_at).ns >= m->timing.lease.ns ||
-	    (said->claim != CLAIM_RELEASING && said->successor == 0) ||
-	    (!role->is_up && role->work == PLANNED_NONE))
-		return false;
-	/* A follower moves with its leader; see has_leader_failed. */
-	if (said->effect == BARS_BY_PLACEMENT)
-		return scheduler_leader(m->setup, r) != ROLES_MAX;
-	if (said->effect == BARS_PAUSED)
-		return true;
-	/* BARS_UNTIL_SYNC is normal here: a primary that is being demoted cannot be promoted. */
-	if (said->effect != ALLOWS && said->effect != BARS_UNTIL_SYNC)
-		return false;
-	if (role->is_asked || said->is_placed)
-		return true;
-	return m->setup->roles[r].fails_back && said->effect == ALLOWS && !has_penalty(said) &&
-	       are_followers_well(planned, m, r);
-}
-
 /* --- the holder */
 
 static void note_holding(struct planned_role *role, const struct said *said)
 {
 	role->is_held = true;
+	role->may_be_moved = false;
 	role->is_up = said->phase == PHASE_UP;
 	role->epoch = said->epoch;
-	role->failures_there = said->failures;
-	role->held_at = said->at;
 	if (role->is_up)
 		role->work = PLANNED_NONE;
 }
@@ -170,12 +108,21 @@ static bool follow_holder(struct planned *planned, const struct member *m, uint8
 		note_holding(role, &said);
 		return true;
 	}
-	if (said.epoch == role->epoch && is_moved(planned, m, r, &said))
-		begin(role, m, r, PLANNED_MOVE);
-	else
-		role->work = PLANNED_NONE;
-	role->is_held = role->is_up = role->is_asked = false;
+	role->may_be_moved = role->is_up || role->work != PLANNED_NONE;
+	role->work = PLANNED_NONE;
+	role->is_held = role->is_up = false;
 	return false;
+}
+
+/* Begins a move once its record is known, which may be a heartbeat after the release. */
+static void follow_record(struct planned_role *role, const struct causes *causes, uint8_t r)
+{
+	const struct cause *cause = causes_ending(causes, r, role->epoch);
+	if (cause == nullptr || cause->code == CAUSE_UNKNOWN)
+		return;
+	role->may_be_moved = false;
+	if (cause->is_planned && cause->code != CAUSE_STOPPED && cause->interruption == 0)
+		begin(role, causes->member, r, PLANNED_MOVE);
 }
 
 static void find_holder(struct planned_role *role, const struct member *m, uint8_t r)
@@ -244,16 +191,17 @@ static void follow_work(struct planned *planned, const struct member *m, uint8_t
 		role->work = PLANNED_NONE;
 }
 
-static void follow_role(struct planned *planned, const struct member *m, uint8_t r,
-                        bool has_requests)
+static void follow_role(struct planned *planned, const struct causes *causes, uint8_t r)
 {
+	const struct member *m = causes->member;
 	struct planned_role *role = &planned->roles[r];
 	const bool was_stopped = role->is_stopped;
 	role->is_stopped = is_stopped(m, r);
-	if (!role->is_held || !follow_holder(planned, m, r))
+	if (!role->is_held || !follow_holder(planned, m, r)) {
+		if (role->may_be_moved)
+			follow_record(role, causes, r);
 		find_holder(role, m, r);
-	role->is_asked =
-	    has_requests && role->is_held && request_is_pending(m, r, REQUEST_MOVE, m->now);
+	}
 	if (role->is_stopped)
 		role->work = PLANNED_NONE;
 	else if (was_stopped && !role->is_up)
@@ -321,14 +269,15 @@ void planned_init(struct planned *planned)
 		planned->roles[r] = (struct planned_role){.node = NO_MEMBER};
 }
 
-uint64_t planned_update(struct planned *planned, const struct member *m)
+uint64_t planned_update(struct planned *planned, const struct causes *causes)
 {
+	const struct member *m = causes->member;
 	const bool has_requests = has_any_request(m);
 	uint64_t affected = 0;
 	for (uint8_t r = 0; r < m->setup->role_count; r++) {
 		struct planned_role *role = &planned->roles[r];
 		const bool was_planned = role->work != PLANNED_NONE;
-		follow_role(planned, m, r, has_requests);
+		follow_role(planned, causes, r);
 		const bool is_up_by_work =
 		    role->is_up && (was_planned || (has_requests && is_restarting(m, r, m->now)));
 		follow_replicas(role, m, r, is_up_by_work || role->work != PLANNED_NONE);

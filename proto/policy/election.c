@@ -251,10 +251,10 @@ static enum start_cause start_cause(const struct member *m, uint8_t r)
 	const struct role *role = &m->roles[r];
 	const uint8_t owner = member_index(m, role->last_owner);
 	if (owner == NO_MEMBER || owner == m->setup->self)
-		return CAUSE_START;
+		return START_FIRST;
 	if (role->handed_epoch >= role->noted_owner_epoch)
-		return CAUSE_MOVE;
-	return has_released(m, r, owner) ? CAUSE_START : CAUSE_TAKEOVER;
+		return START_MOVE;
+	return has_released(m, r, owner) ? START_FIRST : START_TAKEOVER;
 }
 
 static void take(struct step *step, uint8_t r)

@@ -267,7 +267,7 @@ static bool is_damaged(const struct copy_report *copy, uint32_t data)
 static bool is_on_its_way(const struct member *m, uint8_t r, const struct role_report *report)
 {
 	return report->copy.state == COPY_REPLICA ||
-	       (m->roles[r].claim.policy.cause == CAUSE_MOVE && report->effect != BARS_UNTIL_RETRY);
+	       (m->roles[r].claim.policy.cause == START_MOVE && report->effect != BARS_UNTIL_RETRY);
 }
 
 static enum stale_reason judge_replica(const struct member *m, uint8_t r, uint8_t p,

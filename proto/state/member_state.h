@@ -120,9 +120,9 @@ struct slew {
 
 /* Why an owner starts the resources. */
 enum start_cause {
-	CAUSE_START,    /* no other node was supposed to run the role */
-	CAUSE_MOVE,     /* another node released the role and named a successor */
-	CAUSE_TAKEOVER, /* another node was supposed to run the role, and was lost */
+	START_FIRST,    /* no other node was supposed to run the role */
+	START_MOVE,     /* another node released the role and named a successor */
+	START_TAKEOVER, /* another node was supposed to run the role, and was lost */
 };
 
 /* What policy notes about a claim. Safety does not depend on it. */

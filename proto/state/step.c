@@ -82,9 +82,9 @@ const char *release_word(enum release_reason reason)
 static const char *cause_of_start(const struct claim *claim)
 {
 	static const char *const words[] = {
-	    [CAUSE_START] = "start",
-	    [CAUSE_MOVE] = "move",
-	    [CAUSE_TAKEOVER] = "takeover",
+	    [START_FIRST] = "start",
+	    [START_MOVE] = "move",
+	    [START_TAKEOVER] = "takeover",
 	};
 	return words[claim->policy.cause];
 }

@@ -230,6 +230,8 @@ struct role_report {
 	struct identities identities;
 };
 
+enum { CAUSES_SECTION_BYTES = 896 };
+
 struct heartbeat {
 	uint8_t minor;    /* the minor protocol version that the sender speaks */
 	uint64_t cluster; /* the hash of the cluster's name */
@@ -298,6 +300,10 @@ struct heartbeat {
 	struct condition_report conditions[CONDITIONS_PER_PAGE];
 	uint8_t match_count;
 	struct match_report matches[MATCHES_PER_PAGE];
+
+	/* Records of why roles changed, still encoded; proto/cause/ writes and reads them. */
+	uint16_t causes_length;
+	uint8_t causes[CAUSES_SECTION_BYTES];
 
 	bool has_generation; /* some page of this heartbeat has a generation section */
 	struct generation_report generation;

@@ -32,6 +32,8 @@ size_t query_write(const struct query *query, uint8_t message[MESSAGE_BYTES])
 	writer_put(&writer, query->edition, 8);
 	writer_put(&writer, query->first, 2);
 	writer_put(&writer, query->wanted, 2);
+	if (query->before != 0)
+		writer_put(&writer, query->before, 8);
 	return writer.used;
 }
 
@@ -65,6 +67,7 @@ bool query_read(const uint8_t *message, size_t length, struct query *query)
 	query->edition = reader_take(&reader, 8);
 	query->first = (uint16_t)reader_take(&reader, 2);
 	query->wanted = (uint16_t)reader_take(&reader, 2);
+	query->before = reader.left >= sizeof query->before ? reader_take(&reader, 8) : 0;
 	return !reader.truncated;
 }
 

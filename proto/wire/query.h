@@ -5,6 +5,7 @@
  *
  *   query      4 incarnation   8 seq   4 incarnation of the receiver   1 document
  *              8 edition (0: the newest)   2 first piece   2 bits: which of the 16 from it on
+ *              8 only the journal's lines before this one (left out if 0)
  *   piece      8 seq of the query   1 document   8 edition   4 length of the whole document
  *              2 number of the piece   8 microseconds since 1970 on the sender's clock
  *              then the bytes of the piece
@@ -38,8 +39,9 @@ enum query_subject {
 	QUERY_JOURNAL = 4,     /* the last lines of the journal */
 	QUERY_CHECKED = 5,     /* empty; sent once the facts include a recent `check` */
 	QUERY_CONNECTIONS = 6, /* the TCP connections of the member's addresses with `tickle` */
+	QUERY_SUMMARY = 7,     /* as QUERY_JOURNAL, without the routine entries */
 };
-enum { QUERY_SUBJECTS = QUERY_CONNECTIONS + 1 };
+enum { QUERY_SUBJECTS = QUERY_SUMMARY + 1 };
 
 struct query {
 	struct stamp stamp; /* the sender's stamp, to prevent replays */
@@ -48,6 +50,7 @@ struct query {
 	uint64_t edition;   /* the edition of the pieces received so far; 0 if there are none */
 	uint16_t first;
 	uint16_t wanted; /* bit i requests piece first + i */
+	uint64_t before; /* for a journal: only the lines before the one with this number; 0: all */
 };
 
 struct reply_piece {

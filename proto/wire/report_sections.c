@@ -278,3 +278,21 @@ enum code wire_get_matches(struct reader *reader, struct heartbeat *heartbeat, s
 	}
 	return CODE_OK;
 }
+
+/* --- the section of causes */
+
+void wire_put_causes(struct writer *writer, const struct heartbeat *heartbeat)
+{
+	assert(heartbeat->causes_length <= sizeof heartbeat->causes);
+	writer_append(writer, heartbeat->causes, heartbeat->causes_length);
+}
+
+enum code wire_get_causes(struct reader *reader, struct heartbeat *heartbeat, struct error *)
+{
+	const size_t length =
+	    reader->left < sizeof heartbeat->causes ? reader->left : sizeof heartbeat->causes;
+
+	memcpy(heartbeat->causes, reader_part(reader, length).bytes, length);
+	heartbeat->causes_length = (uint16_t)length;
+	return CODE_OK;
+}

@@ -39,6 +39,9 @@ enum code wire_get_conditions(struct reader *reader, struct heartbeat *heartbeat
 void wire_put_matches(struct writer *writer, const struct heartbeat *heartbeat);
 enum code wire_get_matches(struct reader *reader, struct heartbeat *heartbeat, struct error *error);
 
+void wire_put_causes(struct writer *writer, const struct heartbeat *heartbeat);
+enum code wire_get_causes(struct reader *reader, struct heartbeat *heartbeat, struct error *error);
+
 bool wire_has_reminder(const struct heartbeat *heartbeat);
 void wire_put_reminder(struct writer *writer, const struct heartbeat *heartbeat);
 enum code wire_get_reminder(struct reader *reader, struct heartbeat *heartbeat,

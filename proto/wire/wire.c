@@ -532,6 +532,11 @@ static bool has_matches(const struct heartbeat *heartbeat)
 	return heartbeat->match_count > 0;
 }
 
+static bool has_causes(const struct heartbeat *heartbeat)
+{
+	return heartbeat->causes_length > 0;
+}
+
 static bool has_list(const struct heartbeat *heartbeat)
 {
 	return heartbeat->roles_id != 0;
@@ -569,6 +574,7 @@ static const struct section {
     {12, REPORTS, false, "matches", has_matches, wire_put_matches, wire_get_matches},
     {14, REPORTS, false, "dropouts", has_dropouts, put_dropouts, get_dropouts},
     {24, REPORTS, false, "activities", has_activities, wire_put_activities, wire_get_activities},
+    {31, REPORTS, false, "causes", has_causes, wire_put_causes, wire_get_causes},
 };
 enum { SECTIONS = sizeof sections / sizeof sections[0] };
 

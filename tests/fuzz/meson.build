@@ -30,7 +30,8 @@ if get_option('fuzzers')
       '../../daemon/base/buffer.c',
       '../../daemon/base/json.c',
       '../../daemon/base/utc.c',
-      '../../tools/history/cause.c',
+      '../../tools/history/account.c',
+      '../../daemon/journal/cause_entry.c',
       '../../daemon/journal/entry.c',
       '../../tools/history/outage.c',
       '../../tools/history/explain.c',
@@ -74,8 +75,8 @@ if get_option('fuzzers')
     'config': ['-Wl,--wrap=crypto_core_ed25519_is_valid_point,--wrap=crypto_sign_seed_keypair'],
   }
   # The daemon's own libraries supply what the sources above refer to, but no fuzzer runs.
-  foreach name : ['admission', 'config', 'connections', 'console', 'control', 'dns', 'door',
-      'driver', 'handover', 'import', 'join',
+  foreach name : ['admission', 'causes', 'config', 'connections', 'console', 'control', 'dns',
+      'door', 'driver', 'handover', 'import', 'join',
       'journal', 'keepalived', 'member', 'memory', 'metadata', 'news', 'output', 'question',
       'recording', 'records', 'renewal', 'says', 'state', 'store', 'tar', 'wire', 'witness']
     executable('fuzz_' + name, 'fuzz_' + name + '.c', include_directories: root, link_with: fuzzed,

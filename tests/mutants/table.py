@@ -4,6 +4,7 @@ notice.
 """
 
 from mutant import Mutant
+from table_causes import CAUSES
 from table_drivers import DRIVERS
 from table_files import FILES
 from table_gates import GATES
@@ -681,6 +682,6 @@ MUTANTS = [
     ),
 ]
 MUTANTS += FILES + MATCHES + NETWORKS + HOST + LAYERS + LIES + PASSIVE + PAIR + REPLICAS + SECRET
-MUTANTS += DRIVERS
+MUTANTS += CAUSES + DRIVERS
 MUTANTS += GATES + GENERATIONS + POLICY + PRIVSEP + PROOFS + QUESTIONS + STORES + VOTES + WIRE
 MUTANTS += RESOURCES

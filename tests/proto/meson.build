@@ -8,6 +8,7 @@ proto_tests = [
   'membership',
   'membership_rules',
   'cause',
+  'causes',
   'claim',
   'clear',
   'client_path',

@@ -31,7 +31,7 @@ CYCLE_FILES = {"proto": 8, "config": 8, "daemon": 1, "tools": 1}
 #: The portable part of the platform and the part for one system implement one contract together.
 PLATFORM = "daemon/platform"
 TRUSTED = "proto/lease/"
-UNTRUSTED = ("proto/policy/", "proto/explain/", "proto/record/")
+UNTRUSTED = ("proto/policy/", "proto/cause/", "proto/explain/", "proto/record/")
 COMMANDS = ("tools/",)
 DAEMON_MAIN = "daemon/main/main.c"
 ROOT_HEADER = "daemon/worker/root.h"

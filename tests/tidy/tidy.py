@@ -34,6 +34,7 @@ TEXT = ["<stdarg.h>", "<stdio.h>"]
 INCLUDES = {
     "proto/": PROTO_SYSTEM + ["proto/"],
     "proto/base/": PROTO_SYSTEM + TEXT + ["<sodium.h>", "proto/"],
+    "proto/cause/": PROTO_SYSTEM + TEXT + ["proto/"],
     "proto/explain/": PROTO_SYSTEM + TEXT + ["proto/"],
     "proto/wire/": PROTO_SYSTEM + ["<sodium.h>", "proto/"],
     "config/": PROTO_SYSTEM

@@ -77,19 +77,15 @@ static enum code take_all(struct client *client, cJSON *found, struct error *err
 	return code;
 }
 
-enum code gather_quietly_json(const char *run_dir, const struct gather_question *question,
-                              cJSON **found, struct error *error)
+static enum code collect(const char *run_dir, const struct control_request *ask, cJSON **found,
+                         struct error *error)
 {
-	const struct control_request ask = {.action = "ask",
-	                                    .document = question->document,
-	                                    .members = question->members,
-	                                    .limit = question->limit};
 	struct client *client = NULL;
-	enum code code = client_open(&client, run_dir, ask.limit, error);
+	enum code code = client_open(&client, run_dir, ask->limit, error);
 
 	*found = cJSON_CreateObject();
 	if (code == CODE_OK)
-		code = client_send(client, &ask, error);
+		code = client_send(client, ask, error);
 	if (code == CODE_OK)
 		code = take_all(client, *found, error);
 	client_close(client);
@@ -97,6 +93,27 @@ enum code gather_quietly_json(const char *run_dir, const struct gather_question 
 		cJSON_Delete(*found);
 		*found = NULL;
 	}
+	return code;
+}
+
+enum code gather_quietly_json(const char *run_dir, const struct gather_question *question,
+                              cJSON **found, struct error *error)
+{
+	const struct control_request ask = {.action = "ask",
+	                                    .document = question->document,
+	                                    .members = question->members,
+	                                    .limit = question->limit};
+
+	return collect(run_dir, &ask, found, error);
+}
+
+enum code gather_request(const char *run_dir, const struct control_request *ask,
+                         struct gathered **found, struct error *error)
+{
+	cJSON *document = nullptr;
+	const enum code code = collect(run_dir, ask, &document, error);
+
+	*found = gathered_take(document);
 	return code;
 }
 

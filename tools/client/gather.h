@@ -21,6 +21,12 @@ struct gather_question {
 enum code(gather_quietly)(const char *run_dir, const struct gather_question *question,
                           struct gathered **found, struct error *error);
 
+struct control_request;
+
+/* As gather_quietly, for a request with the verb "ask" that has more than a question. */
+enum code gather_request(const char *run_dir, const struct control_request *ask,
+                         struct gathered **found, struct error *error);
+
 /* Makes this member and the listed `members` check their hosts, so that their facts are current.
  * Blocks for at most `limit`. A member that is too slow keeps its old facts, and all members do if
  * the user lacks permission. Fails only if the local daemon cannot be asked at all. */

@@ -56,17 +56,15 @@ static void add(struct bundle *bundle, const char *part, const char *name, const
 
 /* --- the members' answers */
 
-static void add_member(struct bundle *bundle, const char *document, const cJSON *member)
+static void add_member(struct bundle *bundle, const char *document,
+                       const struct gathered_member *member)
 {
-	char *text = cJSON_Print(json_get(member, "document"));
+	char *text = cJSON_Print(member->document);
+	const char *contents = text != NULL ? text : text_or(member->error, "?");
 	char name[32];
 
 	(void)snprintf(name, sizeof name, "%s.%s", document, text == NULL ? "error" : "json");
-	if (text != NULL)
-		add(bundle, json_string(member, "name", "?"), name, text, strlen(text));
-	else
-		add(bundle, json_string(member, "name", "?"), name,
-		    json_string(member, "error", "?"), strlen(json_string(member, "error", "?")));
+	add(bundle, member->name, name, contents, strlen(contents));
 	cJSON_free(text);
 }
 
@@ -76,14 +74,12 @@ static bool add_members(struct bundle *bundle)
 	for (size_t i = 0; i < sizeof documents / sizeof documents[0]; i++) {
 		const struct gather_question question = {"bundle", documents[i], NULL,
 		                                         span_ms(GATHER_MS)};
-		const cJSON *member;
-		cJSON *found;
+		[[gnu::cleanup(cleanup_gathered)]] struct gathered *found = nullptr;
 
 		if (gather(bundle->options, &question, &found) != EXIT_DONE)
 			return false;
-		cJSON_ArrayForEach(member, json_get(found, "members"))
-		    add_member(bundle, documents[i], member);
-		cJSON_Delete(found);
+		FOR_EACH (member, found->members)
+			add_member(bundle, documents[i], member);
 	}
 	return true;
 }

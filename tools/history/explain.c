@@ -2,7 +2,7 @@
 /*
  * Selects the entries that `failoverd why` shows, and writes its sentences. The command shows every
  * step of the role's loss and of its last start, and a few steps of each attempt in between.
- * outage.c finds the outage, and cause.c the cause.
+ * outage.c finds the outage and its records, and account.c words the cause.
  */
 #include "tools/history/explain.h"
 
@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "tools/history/account.h"
 #include "tools/history/outage.h"
 
 /* --- the steps */
@@ -258,7 +259,8 @@ static bool is_up_elsewhere(const struct incident *incident, const struct why_qu
 static bool has_stayed(const struct incident *incident, const struct why_query *query)
 {
 	return is_up_elsewhere(incident, query) && incident->next == NULL &&
-	       incident->loss == NULL && strcmp(query->owner, incident->from) == 0;
+	       incident->loss == NULL && incident->ending.entry == NULL &&
+	       strcmp(query->owner, incident->from) == 0;
 }
 
 /* Returns whether the role is certainly down. A member that is cut off, or has only just resumed,
@@ -279,7 +281,7 @@ static bool is_surely_down(const struct incident *incident, const struct why_que
 }
 
 static void write_cause(const struct incident *incident, const struct why_query *query,
-                        const struct cause *cause, char *out)
+                        const struct account *account, char *out)
 {
 	const char *role = incident->role, *from = incident->from, *to = last_owner(incident);
 	if (has_stayed(incident, query)) {
@@ -304,7 +306,7 @@ static void write_cause(const struct incident *incident, const struct why_query 
 		describe(out, "%s was interrupted on %s", role, to);
 	else
 		describe(out, "%s went from %s to %s", role, from, to);
-	describe(out, ": %s", cause->text);
+	describe(out, ": %s", account->text);
 }
 
 static void write_outage(const struct incident *incident, const struct why_query *query, char *out)
@@ -388,10 +390,10 @@ static void write_attempts(const struct incident *incident, char *out)
 	describe(out, "%s.", places[PLACES_MAX].count > 0 ? ", and others" : "");
 }
 
-static void write_more(const struct incident *incident, const struct cause *cause, char *out)
+static void write_more(const struct incident *incident, const struct account *account, char *out)
 {
 	const char *members[3 + MEMBERS_MAX] = {incident->from, last_owner(incident),
-	                                        cause->asked_on};
+	                                        account->asked_on};
 	size_t count = 3;
 	for (size_t i = incident->sign; i < incident->end && count < 3 + MEMBERS_MAX; i++) {
 		const struct journal_entry *entry = &incident->entries[i];
@@ -438,26 +440,27 @@ static int64_t find_ending(const struct incident *incident, const struct why_que
 
 void why_describe(const struct incident *incident, const struct why_query *query, struct why *why)
 {
-	struct cause cause;
+	struct account account;
 	memset(why, 0, sizeof *why);
-	cause_find(incident, &cause);
-	write_cause(incident, query, &cause, why->cause);
+	account_make(incident, &account);
+	write_cause(incident, query, &account, why->cause);
 	why->time_ms = middle_of(incident->began);
-	find_steps(incident, cause.command, &why->steps);
+	find_steps(incident, account.command, &why->steps);
 	write_attempts(incident, why->attempts);
 	if (incident->from[0] != '\0' || why->attempts[0] != '\0')
 		write_outage(incident, query, why->outage);
 	write_partition(incident, why->outage);
-	write_more(incident, &cause, why->more);
+	write_more(incident, &account, why->more);
 	why->is_whole = incident->is_up;
 	why->role = incident->role;
 	why->from = incident->from;
 	why->to = is_up_elsewhere(incident, query) ? query->owner
 	          : incident->is_over              ? last_owner(incident)
 	                                           : "";
-	why->user = cause.command != NULL ? cause.command->user : "";
+	why->user = account.command != NULL ? account.command->user : "";
 	why->ended_ms = find_ending(incident, query, why);
-	why->is_planned = cause.is_planned;
+	why->is_planned = account.is_planned;
+	why->code = account.code;
 	why->is_doubtful = has_stayed(incident, query);
 }
 

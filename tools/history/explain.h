@@ -17,7 +17,7 @@ struct steps {
 	size_t left_out; /* the number of steps omitted between the first and the last half */
 };
 
-enum { WHY_SENTENCE_BYTES = 704 };
+enum { WHY_SENTENCE_BYTES = 832 };
 
 /* The question that `why` answers. All pointers are borrowed. */
 struct why_query {
@@ -43,6 +43,7 @@ struct why {
 	bool is_whole;                       /* the journals show the role up again */
 	const char *role, *from, *to, *user; /* borrowed; "" if there is none or it is unknown */
 	int64_t ended_ms; /* when the outage ended, in ms since 1970; 0 while the role is down */
+	enum cause_code code; /* CAUSE_UNKNOWN if no cause is recorded */
 	bool is_planned;
 	bool is_doubtful; /* the owner is only unreachable, so there may have been no outage */
 };

@@ -15,6 +15,7 @@
 #include "tools/client/gather.h"
 #include "tools/client/moment.h"
 #include "tools/history/merge.h"
+#include "tools/history/older.h"
 #include "tools/history/outage.h"
 
 static const struct cli_option all_option = {.name = "--all",
@@ -39,39 +40,6 @@ struct summary {
 	size_t count; /* the number of entries shown so far */
 	struct journal_entry entries[SHOWN_MAX];
 };
-
-/* The events that the summary hides: how members come to agree, and the steps of a successful start
- * or stop. An event that is not listed is shown, so that a new kind of trouble is not hidden by
- * default. */
-static const char *const routine[] = {"acquired",
-                                      "candidates",
-                                      "failed",
-                                      "fence-status-works",
-                                      "fit",
-                                      "join-over",
-                                      "joined",
-                                      "last-heartbeats",
-                                      "last-votes",
-                                      "may-vote",
-                                      "member-restarted",
-                                      "owner-leaving",
-                                      "owner-seen",
-                                      "probe-failed",
-                                      "promise-lapsed",
-                                      "released",
-                                      "request-refused",
-                                      "resource-down",
-                                      "resource-up",
-                                      "seeking",
-                                      "unfit",
-                                      "up-seen",
-                                      "vote-freed",
-                                      "vote-granted",
-                                      "vote-refused",
-                                      "waiting",
-                                      "withdrawn",
-                                      "witness-spare",
-                                      NULL};
 
 /* The events that every member writes, and that the summary shows only once. */
 static const char *const echoed[] = {
@@ -142,7 +110,7 @@ static bool is_notable(const struct summary *summary, const struct journal_entry
 		return strcmp(entry->reason, "adopted") != 0;
 	if (entry_is(entry, "daemon-ended"))
 		return strcmp(entry->reason, "replaced") != 0;
-	return !entry_is_any(entry, routine);
+	return !journal_is_routine(entry->event);
 }
 
 /* --- the journals, read side by side */
@@ -231,6 +199,22 @@ static bool comes_before(const struct journal_entry *a, const struct journal_ent
 	return a->time_ms < b->time_ms;
 }
 
+/* A summary shows the record of a cause once, and only if the owner's journal cannot speak for
+ * itself. The silence of an owner shows as a lost member. */
+static bool is_cause_shown(const struct history *history, const struct journal_entry *entry)
+{
+	static const char *const events[] = {"cause", nullptr};
+	const struct journal_entry *last =
+	    find_shown(&history->summary, entry, events, "", nullptr);
+
+	for (unsigned i = 0; i < history->count; i++)
+		if (strcmp(history->cursors[i].name, entry->peer) == 0)
+			return false;
+	return cause_row(cause_entry_read(entry).code)->origin > ORIGIN_OBSERVED &&
+	       (last == nullptr || last->epoch != entry->epoch ||
+	        strcmp(last->text, entry->text) != 0);
+}
+
 /* Returns the cursor with the earliest entry, or NULL when all journals are exhausted. Each journal
  * keeps its own order. */
 static struct cursor *find_next(struct history *history)
@@ -263,14 +247,17 @@ static void print_entry(const struct cursor *cursor, int width, bool is_first)
 static bool daemon_has_role(const struct options *options, const char *role)
 {
 	const struct control_request request = {.action = "status"};
-	cJSON *status = NULL;
+	cJSON *document = nullptr;
 	struct error error;
-	const bool has_role = client_query(options->run_dir, span_ms(LIMIT_MS), &request, &status,
-	                                   &error) == CODE_OK &&
-	                      json_named(json_get(status, "roles"), role) != NULL;
 
-	cJSON_Delete(status);
-	return has_role;
+	if (client_query(options->run_dir, span_ms(LIMIT_MS), &request, &document, &error) !=
+	    CODE_OK) {
+		cJSON_Delete(document);
+		return false;
+	}
+	[[gnu::cleanup(cleanup_status)]] struct status *status = status_take(document);
+
+	return status_role_named(&status->roles, role)->is_present;
 }
 
 static enum exit_code print_all(struct history *history, const struct options *options)
@@ -278,7 +265,9 @@ static enum exit_code print_all(struct history *history, const struct options *o
 	struct summary *summary = &history->summary;
 
 	for (struct cursor *next; (next = find_next(history)) != NULL; advance(history, next)) {
-		if (history->is_summary && !is_notable(summary, &next->entry))
+		if (history->is_summary &&
+		    !(entry_is(&next->entry, "cause") ? is_cause_shown(history, &next->entry)
+		                                      : is_notable(summary, &next->entry)))
 			continue;
 		if (options->json)
 			(void)puts(next->text);
@@ -318,36 +307,55 @@ static enum exit_code print_own(struct history *history, const struct options *o
 	return result;
 }
 
+/* Fetches the member's older lines for --since, and says what is still missing. */
+static void complete(const struct history *history, const struct options *options,
+                     const struct gathered_member *member)
+{
+	const struct older_question question = {options->run_dir, history->since,
+	                                        history->is_summary};
+	const char *why = "use --since for them";
+	char time[MOMENT_BYTES];
+	struct error error;
+
+	if (option_is_set(options, &since_option))
+		why = older_fetch(&question, member, &error) == CODE_OK
+		          ? "the member no longer has them, or runs an earlier release"
+		          : error.text;
+	const int64_t missing_ms = older_missing_before(member, history->since);
+
+	if (missing_ms == 0)
+		return;
+	moment_format(missing_ms, time);
+	(void)command_fail(options, "the entries of %s before %s are not shown: %s", member->name,
+	                   time, why);
+}
+
 static enum exit_code print_members(struct history *history, const struct options *options)
 {
 	const struct gather_question question = {"history", "journal", NULL, span_ms(LIMIT_MS)};
 	const int64_t asked_ms = wall_clock_ms();
-	const cJSON *member;
-	cJSON *found = NULL;
-	enum exit_code result;
+	[[gnu::cleanup(cleanup_gathered)]] struct gathered *found = nullptr;
 	unsigned waits = 0;
 
 	do {
-		cJSON_Delete(found);
-		result = gather(options, &question, &found);
+		cleanup_gathered(&found);
+		const enum exit_code result = gather(options, &question, &found);
+
 		if (result != EXIT_DONE)
 			return result;
-	} while (merge_is_stale(json_get(found, "members"), asked_ms) && merge_wait(&waits));
-	cJSON_ArrayForEach(member, json_get(found, "members"))
-	{
-		const char *name = json_string(member, "name", "?");
-
-		if (!json_is(member, "ok"))
-			(void)command_fail(options, "cannot get the journal from %s: %s", name,
-			                   json_string(member, "error", "no answer"));
-		else if (history->count < MEMBERS_MAX)
-			add_journal(history, name, json_get(member, "document"),
-			            merge_ahead_ms(member));
-	}
+	} while (merge_is_stale(found, asked_ms) && merge_wait(&waits));
 	history->is_summary = !option_is_set(options, &verbose_option);
-	result = print_all(history, options);
-	cJSON_Delete(found);
-	return result;
+	FOR_EACH (member, found->members) {
+		if (!member->ok) {
+			(void)command_fail(options, "cannot get the journal from %s: %s",
+			                   member->name, text_or(member->error, "no answer"));
+		} else if (history->count < MEMBERS_MAX) {
+			complete(history, options, member);
+			add_journal(history, member->name, member->document,
+			            merge_ahead_ms(member));
+		}
+	}
+	return print_all(history, options);
 }
 
 static enum exit_code run_history(const struct options *options)

@@ -21,17 +21,17 @@ enum { OUTAGES_MAX = 200 };
 
 /* Gathers a document from the members. Returns NULL if no daemon answers, or if the daemon is not
  * the member whose journal files were read. */
-static cJSON *ask(const struct inquiry *inquiry, const char *document, const char *members,
-                  struct error *error)
+static struct gathered *ask(const struct inquiry *inquiry, const char *document,
+                            const char *members, struct error *error)
 {
 	const struct gather_question query = {"why", document, members, span_ms(LIMIT_MS)};
-	cJSON *found = NULL;
+	struct gathered *found = nullptr;
 
 	if (gather_quietly(inquiry->run_dir, &query, &found, error) == CODE_OK &&
-	    (inquiry->state_dir == NULL || json_equals(found, "self", inquiry->self)))
+	    (inquiry->state_dir == NULL || strcmp(found->self, inquiry->self) == 0))
 		return found;
-	cJSON_Delete(found);
-	return NULL;
+	cleanup_gathered(&found);
+	return nullptr;
 }
 
 void inquiry_begin(struct inquiry *inquiry, int64_t at_ms)
@@ -43,27 +43,25 @@ void inquiry_begin(struct inquiry *inquiry, int64_t at_ms)
 
 /* Adds the journals that the members have sent. From this member's journal, only the entries after
  * sequence number `written` are added. */
-static enum code take_journals(struct inquiry *inquiry, const cJSON *found, int64_t written,
-                               struct error *error)
+static enum code take_journals(struct inquiry *inquiry, const struct gathered *found,
+                               int64_t written, struct error *error)
 {
-	const cJSON *members = json_get(found, "members"), *member;
-	enum code code = CODE_OK;
-	int answers = 0;
+	size_t answers = 0;
 
-	cJSON_ArrayForEach(member, members)
-	{
-		const bool is_self = json_equals(member, "name", inquiry->self);
+	inquiry->query.is_running = found != nullptr;
+	inquiry->query.is_majority = inquiry->is_stale = inquiry->is_behind = false;
+	if (found == nullptr)
+		return CODE_OK;
+	FOR_EACH (member, found->members) {
+		const bool is_self = strcmp(member->name, inquiry->self) == 0;
 
-		answers += json_is(member, "ok");
-		if (code == CODE_OK)
-			code =
-			    entries_merge(&inquiry->entries, member, is_self ? written : 0, error);
+		answers += member->ok;
+		TRY(entries_merge(&inquiry->entries, member, is_self ? written : 0, error));
 	}
-	inquiry->is_stale = merge_is_stale(members, inquiry->asked_ms);
-	inquiry->is_behind = inquiry->is_stale && merge_is_stale(members, inquiry->query.at_ms);
-	inquiry->query.is_running = found != NULL;
-	inquiry->query.is_majority = 2 * answers > cJSON_GetArraySize(members);
-	return code;
+	inquiry->is_stale = merge_is_stale(found, inquiry->asked_ms);
+	inquiry->is_behind = inquiry->is_stale && merge_is_stale(found, inquiry->query.at_ms);
+	inquiry->query.is_majority = 2 * answers > found->members.count;
+	return CODE_OK;
 }
 
 /* Merges this host's journal files with the journals that the daemon fetches. The files reach
@@ -90,35 +88,33 @@ enum code inquiry_read(struct inquiry *inquiry, struct error *error)
 	} else {
 		inquiry->state_dir = NULL;
 	}
-	cJSON *found = ask(inquiry, "journal", NULL, why);
+	[[gnu::cleanup(cleanup_gathered)]] struct gathered *found =
+	    ask(inquiry, "journal", NULL, why);
 
 	if (code != CODE_OK && found == NULL)
 		return error->code;
 	if (code != CODE_OK)
-		(void)snprintf(inquiry->self, sizeof inquiry->self, "%s",
-		               json_string(found, "self", ""));
-	code = take_journals(inquiry, found, written, error);
-	cJSON_Delete(found);
-	return code;
+		(void)snprintf(inquiry->self, sizeof inquiry->self, "%s", found->self);
+	return take_journals(inquiry, found, written, error);
 }
 
-cJSON *inquiry_status(const struct inquiry *inquiry, const char *member)
+struct status *inquiry_status(const struct inquiry *inquiry, const char *member)
 {
 	struct error error;
-	cJSON *found = ask(inquiry, "status", member, &error);
-	cJSON *answer = (cJSON *)(uintptr_t)json_named(json_get(found, "members"), member);
-	cJSON *status = cJSON_DetachItemFromObjectCaseSensitive(answer, "document");
+	[[gnu::cleanup(cleanup_gathered)]] struct gathered *found =
+	    member != nullptr ? ask(inquiry, "status", member, &error) : nullptr;
 
-	cJSON_Delete(found);
-	return status;
+	if (found == nullptr)
+		return status_take(nullptr);
+	return status_take(
+	    cJSON_Duplicate(gathered_member_named(&found->members, member)->document, true));
 }
 
-void inquiry_note_owner(struct why_query *query, const cJSON *role)
+void inquiry_note_owner(struct why_query *query, const struct status_role *role)
 {
-	query->is_unheard = json_equals(role, "phase", "unknown");
-	query->owner = query->is_unheard || json_equals(role, "phase", "up")
-	                   ? json_string(role, "owner", "")
-	                   : NULL;
+	query->is_unheard = role->phase == STATUS_ROLE_PHASE_UNKNOWN;
+	query->owner =
+	    query->is_unheard || role->phase == STATUS_ROLE_PHASE_UP ? role->owner : NULL;
 }
 
 /* --- one outage */
@@ -148,6 +144,8 @@ cJSON *inquiry_outage_json(const struct why *why)
 	json_number(json, "began_ms", (uint64_t)why->time_ms);
 	json_number_if(json, "ended_ms", (uint64_t)why->ended_ms, why->ended_ms != 0);
 	json_bool(json, "planned", why->is_planned);
+	(void)cJSON_AddStringToObject(json, "reason", cause_row(why->code)->word);
+	json_bool(json, "recorded", why->code != CAUSE_UNKNOWN);
 	json_bool(json, "first_start", why->from[0] == '\0');
 	json_text(json, "from", why->from, true);
 	json_text(json, "to", why->to, true);
@@ -231,7 +229,8 @@ static int compare_beginnings(const void *one, const void *other)
 static cJSON *explain_all(const struct inquiry *inquiry, struct newest *newest)
 {
 	cJSON *json = cJSON_CreateObject(), *list = cJSON_AddArrayToObject(json, "outages");
-	cJSON *status = inquiry->query.is_running ? inquiry_status(inquiry, inquiry->self) : NULL;
+	[[gnu::cleanup(cleanup_status)]] struct status *status =
+	    inquiry_status(inquiry, inquiry->query.is_running ? inquiry->self : nullptr);
 	struct why_query query = inquiry->query;
 	struct why why;
 
@@ -241,15 +240,15 @@ static cJSON *explain_all(const struct inquiry *inquiry, struct newest *newest)
 	qsort(newest->incidents, newest->count, sizeof *newest->incidents, compare_beginnings);
 	for (size_t i = 0; i < newest->count; i++) {
 		const struct incident *incident = &newest->incidents[i];
-		const cJSON *role = json_named(json_get(status, "roles"), incident->role);
+		const struct status_role *role = status_role_named(&status->roles, incident->role);
 
 		inquiry_note_owner(&query, role);
 		why_describe(incident, &query, &why);
-		if (!why.is_doubtful && (incident->is_over || status == NULL || role != NULL))
+		if (!why.is_doubtful &&
+		    (incident->is_over || !status->is_present || role->is_present))
 			(void)cJSON_AddItemToArray(list, inquiry_outage_json(&why));
 	}
 	json_number(json, "omitted", newest->omitted);
-	cJSON_Delete(status);
 	return json;
 }
 

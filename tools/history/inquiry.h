@@ -9,6 +9,7 @@
 
 #include "tools/history/explain.h"
 #include "tools/history/merge.h"
+#include "tools/status_types.h"
 
 /* The state of one inquiry. The caller sets the directories, zeroes the rest, and calls
  * entries_free on `entries` afterwards. */
@@ -27,11 +28,11 @@ struct inquiry {
 void inquiry_begin(struct inquiry *inquiry, int64_t at_ms);
 /* Fetches the journals again and replaces inquiry->entries. */
 enum code inquiry_read(struct inquiry *inquiry, struct error *error);
-/* Returns a member's status document, which the caller frees, or NULL if it does not answer. */
-cJSON *inquiry_status(const struct inquiry *inquiry, const char *member);
-/* Records in the query where the role is up. `role` is a role's status object, or NULL; the query
- * borrows from it. */
-void inquiry_note_owner(struct why_query *query, const cJSON *role);
+/* Returns a member's status, which is not present if `member` is nullptr or does not answer. The
+ * caller frees it with cleanup_status. */
+struct status *inquiry_status(const struct inquiry *inquiry, const char *member);
+/* Records in the query where the role is up. The query borrows from `role`. */
+void inquiry_note_owner(struct why_query *query, const struct status_role *role);
 
 /* Returns the JSON document of one outage, which the caller frees. */
 cJSON *inquiry_outage_json(const struct why *why);

@@ -58,22 +58,20 @@ enum code entries_read(struct entries *entries, const char *state_dir, struct er
 	return code;
 }
 
-int64_t merge_ahead_ms(const cJSON *member)
+int64_t merge_ahead_ms(const struct gathered_member *member)
 {
-	const double ahead_us = json_double(member, "clock_ahead_us");
-	const double doubt_us = json_double(member, "round_trip_us") / 2 + ROUNDING_US;
+	const double ahead_us = member->clock_ahead_us.value;
+	const double doubt_us = member->round_trip_us.value / 2 + ROUNDING_US;
 
 	return ahead_us > doubt_us || ahead_us < -doubt_us ? (int64_t)(ahead_us / 1000) : 0;
 }
 
-bool merge_is_stale(const cJSON *members, int64_t ms)
+bool merge_is_stale(const struct gathered *found, int64_t ms)
 {
-	const cJSON *member;
 	struct journal_entry now;
 
-	cJSON_ArrayForEach(member, members)
-	{
-		const char *line = json_string(json_get(member, "document"), "now", "");
+	FOR_EACH (member, found->members) {
+		const char *line = json_string(member->document, "now", "");
 
 		if (journal_decode(line, strlen(line), &now) &&
 		    now.time_ms - merge_ahead_ms(member) < ms)
@@ -89,10 +87,10 @@ bool merge_wait(unsigned *waits)
 	return (*waits)++ < WAITS_MAX && wait_again(INSTANT_NEVER, KEPT_MS);
 }
 
-static enum code take(struct entries *entries, const cJSON *member, int64_t after,
+static enum code take(struct entries *entries, const struct gathered_member *member, int64_t after,
                       struct error *error)
 {
-	const cJSON *line, *document = json_get(member, "document");
+	const cJSON *line, *document = member->document;
 	struct journal_entry entry;
 	struct dates dates = {0};
 	enum code code = CODE_OK;
@@ -117,8 +115,8 @@ static bool is_later(const struct journal_entry *a, const struct journal_entry *
 }
 
 /* Merges from the back, in place, so that each journal keeps its order. */
-enum code entries_merge(struct entries *entries, const cJSON *member, int64_t after,
-                        struct error *error)
+enum code entries_merge(struct entries *entries, const struct gathered_member *member,
+                        int64_t after, struct error *error)
 {
 	struct entries other = {0};
 	enum code code = take(&other, member, after, error);

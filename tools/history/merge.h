@@ -11,6 +11,7 @@
 #include "daemon/journal/dates.h"
 #include "daemon/journal/entry.h"
 #include "proto/base/error.h"
+#include "tools/gathered_types.h"
 
 /* A growing list of journal entries. Zero it before use. */
 struct entries {
@@ -21,19 +22,19 @@ struct entries {
 /* Reads this host's journal into `entries`, which must be empty. Fails as journal_reader_open does,
  * or with CODE_SYSTEM if memory runs out. */
 enum code entries_read(struct entries *entries, const char *state_dir, struct error *error);
-/* Merges in the journal of `member`, an element of the "members" that gather() returns, starting
+/* Merges in the journal of a member that gather() has asked, starting
  * after sequence number `after`. The result does not depend on the order in which journals are
  * merged. Returns CODE_SYSTEM if memory runs out. */
-enum code entries_merge(struct entries *entries, const cJSON *member, int64_t after,
-                        struct error *error);
+enum code entries_merge(struct entries *entries, const struct gathered_member *member,
+                        int64_t after, struct error *error);
 void entries_free(struct entries *entries);
 
 /* Returns how far the clock of a member from gather() is ahead. Returns 0 unless the comparison
  * proves a difference, so that all members print the same times if the clocks agree. */
-int64_t merge_ahead_ms(const cJSON *member);
-/* Whether one of the "members" has sent a copy of its journal that was made before `ms`, since
+int64_t merge_ahead_ms(const struct gathered_member *member);
+/* Whether one of the members has sent a copy of its journal that was made before `ms`, since
  * 1970. A member keeps its copy for a second, and longer while others read it; see remote.c. */
-bool merge_is_stale(const cJSON *members, int64_t ms);
+bool merge_is_stale(const struct gathered *found, int64_t ms);
 /* Sleeps until the members can have made new copies of their journals. Returns false at once after
  * so many waits that no copy can still be stale. *waits counts the calls and starts at 0. */
 bool merge_wait(unsigned *waits);

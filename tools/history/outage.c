@@ -11,6 +11,9 @@
 
 #include <string.h>
 
+/* A clock that stopped at most this long before a lease's expiry dates the outage. */
+enum { INCIDENT_NEAR_MS = 10000 };
+
 /* --- searching the journals */
 
 bool entry_is(const struct journal_entry *entry, const char *event)
@@ -197,7 +200,9 @@ const struct journal_entry *incident_restart(const struct incident *incident)
 	return incident_next(incident, incident->sign, start);
 }
 
-const struct journal_entry *incident_absent_voter(const struct incident *incident)
+/* Returns the daemon start of another member that gave the previous owner its quorum back, provided
+ * that no member had lost contact with that owner; otherwise NULL. */
+static const struct journal_entry *incident_absent_voter(const struct incident *incident)
 {
 	const char *from = incident->from;
 	const size_t loss = incident_index(incident, incident->loss);
@@ -232,7 +237,7 @@ const struct journal_entry *incident_pause(const struct incident *incident)
 	return stood != NULL && loss->time_ms - stood->time_ms <= INCIDENT_NEAR_MS ? stood : NULL;
 }
 
-bool incident_votes_were_late(const struct incident *incident)
+static bool incident_votes_were_late(const struct incident *incident)
 {
 	const struct journal_entry *votes =
 	    incident_next(incident, incident_index(incident, incident->loss),
@@ -269,6 +274,52 @@ static bool is_of(const struct journal_entry *entry, const char *role,
 {
 	return owner != NULL && entry->epoch == owner->epoch && strcmp(entry->role, role) == 0 &&
 	       strcmp(entry->member, entry_owner(owner)) == 0;
+}
+
+/* --- the records of the outage */
+
+/* Returns the best record that any journal has of the end of the previous ownership or, if
+ * `interruption` is not 0, of that interruption. */
+static struct recorded find_record(const struct incident *incident, int64_t interruption)
+{
+	struct recorded best = {.text = ""};
+	for (size_t i = 0; i < incident->count; i++) {
+		const struct journal_entry *entry = &incident->entries[i];
+		/* The epochs start over in a new cluster. */
+		if (entry_is(entry, "cluster-formed") && i >= incident->end)
+			break;
+		if (entry_is(entry, "cluster-formed") && i < incident->first)
+			best = (struct recorded){.text = ""};
+		if (entry->epoch != incident->epoch || strcmp(entry->role, incident->role) != 0 ||
+		    strcmp(entry->peer, incident->from) != 0)
+			continue;
+		const struct recorded record = cause_entry_read(entry);
+		if (record.entry != NULL &&
+		    (cause_is_ending(record.code) ? 0 : record.interruption) == interruption &&
+		    (best.entry == NULL || cause_entry_is_better(&record, &best)))
+			best = record;
+	}
+	return best;
+}
+
+static void find_records(struct incident *incident)
+{
+	const bool has_left = incident->next != NULL || !incident->is_over;
+	incident->interruption = (struct recorded){.text = ""};
+	incident->ending = has_left ? find_record(incident, 0) : incident->interruption;
+	for (size_t i = incident->sign; i < incident->end; i++) {
+		const struct journal_entry *entry = &incident->entries[i];
+		if (entry->epoch != incident->epoch ||
+		    !matches(incident, i, (struct wanted_entry){"cause", incident->from, NULL}))
+			continue;
+		const struct recorded record = cause_entry_read(entry);
+		if (!cause_is_ending(record.code)) {
+			incident->interruption = record;
+			return;
+		}
+	}
+	if (incident->ending.interruption != 0)
+		incident->interruption = find_record(incident, incident->ending.interruption);
 }
 
 /* --- when the outage began and ended */
@@ -359,6 +410,10 @@ static void begin_unrecorded(struct incident *incident)
 	if (stopping != NULL && stopping->epoch == incident->epoch) {
 		const bool was_down = strcmp(stopping->reason, "not-up") == 0;
 		begin_at(incident, was_down ? ONSET_UNKNOWN : ONSET_STOP, stopping);
+	} else if (cause_row(incident->ending.code)->origin == ORIGIN_RELEASE) {
+		incident->onset = incident->ending.interruption != 0 ? ONSET_UNKNOWN : ONSET_STOP;
+		incident->began =
+		    (struct window){incident->ending.time_ms, incident->ending.time_ms};
 	} else if (silence != NULL && (left == NULL || left < silence)) {
 		incident->silence = silence;
 		begin_at(incident, ONSET_SILENCE, silence);
@@ -568,6 +623,19 @@ static bool shows_loss(const struct pass *pass, const struct journal_entry *entr
 	       (entry_is_any(entry, losses) && entry->epoch == pass->owner->epoch);
 }
 
+/* Returns whether the entry is the record of the ownership's end, from an owner whose journal
+ * cannot show that end. */
+static bool reports_loss(const struct pass *pass, const struct journal_entry *entry)
+{
+	if (pass->owner == NULL || entry->epoch != pass->owner->epoch)
+		return false;
+	const struct recorded record = cause_entry_read(entry);
+	return record.entry != NULL && cause_is_ending(record.code) &&
+	       (cause_row(record.code)->origin == ORIGIN_RECALLED ||
+	        !incident_has_journal(&pass->now, entry->peer) ||
+	        incident_is_cut(&pass->now, entry->peer, incident_index(&pass->now, entry)));
+}
+
 /* Processes one entry. Returns true if the outage in pass->now ends with this entry. */
 static bool advance(struct pass *pass, size_t index)
 {
@@ -585,7 +653,7 @@ static bool advance(struct pass *pass, size_t index)
 		if (start == NULL)
 			return may_have_served(now, entry);
 	}
-	if (shows_loss(pass, entry))
+	if (shows_loss(pass, entry) || reports_loss(pass, entry))
 		go_down(pass, index);
 	if (!is_of(entry, now->role, pass->owner))
 		return false;
@@ -650,6 +718,7 @@ static void detect_absence(struct pass *pass)
 
 void outage_measure(struct incident *incident)
 {
+	find_records(incident);
 	find_beginning(incident);
 	if (incident->first > 0) {
 		const int64_t up_ms = incident->entries[incident->first - 1].time_ms;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Finds an outage of a role in the merged journals of the members, and its cause. An outage lasts
+ * Finds an outage of a role in the merged journals of the members, and its records. An outage lasts
  * from when the role was last up until it is up again, however many owners try in between. The
  * functions do no I/O.
  */
@@ -8,10 +8,8 @@
 
 #include <stddef.h>
 
+#include "daemon/journal/cause_entry.h"
 #include "daemon/journal/entry.h"
-
-/* The cause of a lease's expiry is searched for at most this long before the expiry. */
-enum { INCIDENT_NEAR_MS = 10000 };
 
 /* Bounds, in ms since 1970, on the time of an event that no member observed. */
 struct window {
@@ -51,6 +49,9 @@ struct incident {
 	bool is_up;
 	enum onset onset;
 	struct window began, ended;
+	/* The records of the interruption with which the outage began, and of why the previous
+	 * owner lost the role. An outage may have either, both or neither. */
+	struct recorded interruption, ending;
 };
 
 /* A search pattern for journal entries; a NULL field matches anything. An entry without a role
@@ -84,14 +85,9 @@ bool incident_is_cut(const struct incident *incident, const char *member, size_t
 /* Returns the entry of the previous owner's daemon start, if that start follows the fault;
  * otherwise NULL. */
 const struct journal_entry *incident_restart(const struct incident *incident);
-/* Returns the daemon start of another member that gave the previous owner its quorum back, provided
- * that no member had lost contact with that owner; otherwise NULL. */
-const struct journal_entry *incident_absent_voter(const struct incident *incident);
 /* Returns the entry that shows that the previous owner was frozen until its lease had expired, or
  * NULL. */
 const struct journal_entry *incident_pause(const struct incident *incident);
-/* Returns whether the previous owner's lease expired although a majority still voted. */
-bool incident_votes_were_late(const struct incident *incident);
 
 /* Finds the last outage that began no later than `at_ms` (since 1970); the first start of a role
  * counts as an outage. Returns false if there is none. */
@@ -99,23 +95,7 @@ bool outage_find(const struct journal_entry *entries, size_t count, const char *
                  struct incident *incident);
 
 /* Passes each outage of the role to `take`, oldest first. Measuring an outage is slow, so `loss`,
- * `silence`, `onset` and the windows are not set until outage_measure is called. */
+ * `silence`, `onset`, the windows and the records are not set until outage_measure is called. */
 void outage_each(const struct journal_entry *entries, size_t count, const char *role,
                  void (*take)(void *context, const struct incident *incident), void *context);
 void outage_measure(struct incident *incident);
-
-/* --- cause.c: the cause in words, as far as the available journals show it */
-
-enum { CAUSE_BYTES = 512 };
-
-/* The cause of an outage. All pointers are borrowed. */
-struct cause {
-	char text[CAUSE_BYTES];
-	const struct journal_entry *command; /* the command that led to the outage, or NULL */
-	const char *asked_on;                /* the member on which the command was run, or "" */
-	/* An operator or a failback began the outage, and nothing has failed during it. */
-	bool is_planned;
-	const char *successor; /* the node on which planned work should bring the role up, or "" */
-};
-
-void cause_find(const struct incident *incident, struct cause *cause);

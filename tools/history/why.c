@@ -16,6 +16,7 @@
 #include "tools/client/outcome.h"
 #include "tools/client/paint.h"
 #include "tools/history/inquiry.h"
+#include "tools/outage_list_types.h"
 
 static const struct cli_option at_option = {
     .name = "--at", .value = "TIME", .help = "the last outage before this time: 10m, 03:12"};
@@ -29,17 +30,16 @@ static const struct cli_option since_option = {
 /* Writes why the role's leader, with all its followers (the family), does not move for this role's
  * sake, or "" if that does not apply. Only the node that runs the family knows of its back-off, so
  * that node's answer is preferred. */
-static void ask_why_family_stays(const struct inquiry *inquiry, const cJSON *stay,
+static void ask_why_family_stays(const struct inquiry *inquiry, const struct status_role *here,
                                  char out[WHY_SENTENCE_BYTES])
 {
-	const char *node = json_string(stay, "on", inquiry->self);
-	cJSON *status = strcmp(node, inquiry->self) == 0 ? NULL : inquiry_status(inquiry, node);
-	const cJSON *role = json_named(json_get(status, "roles"), inquiry->query.role);
+	const char *node = text_or(here->family_stays.on, inquiry->self);
+	[[gnu::cleanup(cleanup_status)]] struct status *status =
+	    inquiry_status(inquiry, strcmp(node, inquiry->self) == 0 ? nullptr : node);
+	const struct status_role *there = status_role_named(&status->roles, inquiry->query.role);
 
-	(void)snprintf(
-	    out, WHY_SENTENCE_BYTES, "%s",
-	    json_string(json_get(role, "family_stays"), "detail", json_string(stay, "detail", "")));
-	cJSON_Delete(status);
+	(void)snprintf(out, WHY_SENTENCE_BYTES, "%s",
+	               text_or(there->family_stays.detail, here->family_stays.detail));
 }
 
 static bool find_outage(struct inquiry *inquiry, struct why *why)
@@ -91,19 +91,19 @@ static void print_why(const struct why *why, const char *stay)
  * journal is missing or behind. */
 static void print_last(const struct options *options, struct inquiry *inquiry, struct why *why)
 {
-	cJSON *status = why->is_whole ? NULL : inquiry_status(inquiry, inquiry->self);
-	const cJSON *role = json_named(json_get(status, "roles"), inquiry->query.role);
+	[[gnu::cleanup(cleanup_status)]] struct status *status =
+	    inquiry_status(inquiry, why->is_whole ? nullptr : inquiry->self);
+	const struct status_role *role = status_role_named(&status->roles, inquiry->query.role);
 	char stay[WHY_SENTENCE_BYTES] = "";
 
 	inquiry_note_owner(&inquiry->query, role);
 	(void)find_outage(inquiry, why);
 	if (inquiry->query.at_ms == INT64_MAX)
-		ask_why_family_stays(inquiry, json_get(role, "family_stays"), stay);
+		ask_why_family_stays(inquiry, role, stay);
 	if (options->json)
 		(void)outcome_print_document(inquiry_outage_json(why), EXIT_DONE);
 	else
 		print_why(why, stay);
-	cJSON_Delete(status);
 }
 
 static enum exit_code explain(const struct options *options, struct inquiry *inquiry)
@@ -129,26 +129,30 @@ static enum exit_code explain(const struct options *options, struct inquiry *inq
 
 /* --- all roles */
 
-static void print_outage(const cJSON *outage, const struct paint *paint)
+static const char *kind_of(const struct outage_list_outage *outage)
 {
-	const int64_t began_ms = (int64_t)json_double(outage, "began_ms");
-	const int64_t ended_ms = (int64_t)json_double(outage, "ended_ms");
-	const bool is_first = json_is(outage, "first_start"),
-		   is_planned = json_is(outage, "planned");
+	if (outage->first_start)
+		return "first start";
+	if (!outage->recorded)
+		return "no record";
+	return outage->planned ? "planned" : "unplanned";
+}
+
+static void print_outage(const struct outage_list_outage *outage, const struct paint *paint)
+{
+	const int64_t began_ms = (int64_t)outage->began_ms;
+	const int64_t ended_ms = (int64_t)outage->ended_ms.value;
 	char time[MOMENT_BYTES], zone[ZONE_BYTES];
 
 	moment_format(began_ms, time);
 	moment_zone(began_ms, zone);
-	paint_text(paint, "%s %s  %s: %s, ", time, zone, json_string(outage, "role", "?"),
-	           is_first     ? "first start"
-	           : is_planned ? "planned"
-	                        : "unplanned");
+	paint_text(paint, "%s %s  %s: %s, ", time, zone, outage->role, kind_of(outage));
 	if (ended_ms == 0)
 		paint_text(paint, "not over\n");
 	else
 		paint_text(paint, "%s\n", span_string_rounded(span_ms(ended_ms - began_ms)).text);
-	paint_sentence(paint, is_first || is_planned ? PAINT_PLAIN : PAINT_WARN, ' ',
-	               json_string(outage, "cause", ""));
+	paint_sentence(paint, outage->recorded && !outage->planned ? PAINT_WARN : PAINT_PLAIN, ' ',
+	               outage->cause);
 }
 
 static enum exit_code list_all(const struct options *options, struct inquiry *inquiry,
@@ -156,20 +160,22 @@ static enum exit_code list_all(const struct options *options, struct inquiry *in
 {
 	const struct paint paint = paint_stdout();
 	cJSON *document = NULL;
-	const cJSON *outage;
 	struct error error;
 
 	if (inquiry_outages(inquiry, since_ms, &document, &error) != CODE_OK)
 		return command_fail(options, "%s", error.text);
 	if (options->json)
 		return outcome_print_document(document, EXIT_DONE);
-	cJSON_ArrayForEach(outage, json_get(document, "outages")) print_outage(outage, &paint);
-	if (cJSON_GetArraySize(json_get(document, "outages")) == 0)
+	[[gnu::cleanup(cleanup_outage_list)]] struct outage_list *found =
+	    outage_list_take(document);
+
+	FOR_EACH (outage, found->outages)
+		print_outage(outage, &paint);
+	if (found->outages.count == 0)
 		paint_text(&paint, "the journals show no outage\n");
-	if (json_double(document, "omitted") > 0)
+	if (found->omitted > 0)
 		paint_text(&paint, "and %.0f older outages: see `failoverd why ROLE --at TIME`\n",
-		           json_double(document, "omitted"));
-	cJSON_Delete(document);
+		           found->omitted);
 	return EXIT_DONE;
 }
 

@@ -11,7 +11,6 @@
 #include <uv.h>
 
 #include "daemon/base/buffer.h"
-#include "daemon/base/json.h"
 #include "daemon/io/wait.h"
 #include "tools/history/inquiry.h"
 
@@ -44,48 +43,40 @@ struct outages {
 
 /* Summarizes the parts of the status that can begin, prolong or end an outage, and that decide
  * whose journals are available. */
-static void summarize(const cJSON *status, struct buffer *out)
+static void summarize(const struct status *status, struct buffer *out)
 {
-	const cJSON *item, *node;
-
-	buffer_add(out, "%.0f", json_double(status, "incarnation"));
-	cJSON_ArrayForEach(item, json_get(status, "members"))
-	    buffer_add(out, " %s", json_string(item, "state", ""));
-	cJSON_ArrayForEach(item, json_get(status, "roles"))
-	{
-		buffer_add(out, "\n%s %s %s %s %s %s", json_string(item, "name", ""),
-		           json_string(item, "owner", ""), json_string(item, "phase", ""),
-		           json_string(item, "epoch_text", ""), json_string(item, "wanted", ""),
-		           json_string(item, "planned", ""));
-		cJSON_ArrayForEach(node, json_get(item, "nodes"))
-		    buffer_add(out, " %.0f", json_double(node, "failures"));
+	buffer_add(out, "%.0f", status->incarnation);
+	FOR_EACH (member, status->members)
+		buffer_add(out, " %s", member->state_text);
+	FOR_EACH (role, status->roles) {
+		buffer_add(out, "\n%s %s %s %s %s %s", role->name, role->owner, role->phase_text,
+		           role->epoch_text, role->wanted_text, role->planned_text);
+		buffer_add(out, " %s %d %s", role->change.epoch_text, role->change.planned,
+		           role->change.text);
+		FOR_EACH (node, role->nodes)
+			buffer_add(out, " %.0f", node->failures);
 	}
 }
 
 /* Returns whether a resource has only just changed state. A restart in place may begin and end
  * between two documents, and then shows only in the resource's age, which is counted in whole
  * seconds. */
-static bool has_young_resource(const cJSON *status)
+static bool has_young_resource(const struct status *status)
 {
-	const cJSON *role, *resource;
-
-	cJSON_ArrayForEach(role, json_get(status, "roles"))
-	{
-		cJSON_ArrayForEach(resource, json_get(role, "resources"))
-		{
-			const cJSON *since = json_get(resource, "since_ms");
-
-			if (cJSON_IsNumber(since) && since->valuedouble < 1)
+	FOR_EACH (role, status->roles)
+		FOR_EACH (resource, role->resources)
+			if (resource->since_ms.is_known && resource->since_ms.value < 1)
 				return true;
-		}
-	}
 	return false;
 }
 
-void outages_note_status(struct outages *outages, const cJSON *status)
+void outages_note_status(struct outages *outages, const struct status *status)
 {
 	struct buffer now = {0};
+	static const struct status none;
 
+	if (status == NULL)
+		status = &none;
 	summarize(status, &now);
 	const bool is_same = !now.has_failed && outages->seen.text != NULL &&
 	                     strcmp(now.text, outages->seen.text) == 0 &&

@@ -5,8 +5,9 @@
  */
 #pragma once
 
-#include <cjson/cJSON.h>
 #include <microhttpd.h>
+
+#include "tools/status_types.h"
 
 struct outages;
 
@@ -15,7 +16,7 @@ struct outages;
 struct outages *outages_open(const char *run_dir);
 /* Call this with each status document, or with NULL if the daemon does not answer. Does not
  * block. */
-void outages_note_status(struct outages *outages, const cJSON *status);
+void outages_note_status(struct outages *outages, const struct status *status);
 /* Answers a request, or suspends its connection until the page is current; the library then repeats
  * the call. Does not block. */
 enum MHD_Result outages_answer(struct outages *outages, struct MHD_Connection *connection);

@@ -341,7 +341,7 @@ static struct status *replace(struct site *site, struct status *status)
 	struct status *previous = site->status;
 	struct metrics_pages old;
 
-	outages_note_status(site->outages, status != NULL ? status->json : NULL);
+	outages_note_status(site->outages, status);
 	uv_mutex_lock(&site->lock);
 	old = site->metrics;
 	site->metrics = metrics;

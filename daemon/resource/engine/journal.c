@@ -149,6 +149,9 @@ static void record_interruption(const struct runner *runner, uint8_t r, const st
 	char text[MESSAGE_BYTES];
 	struct resource_change change = {
 	    .kind = CHANGE_INTERRUPTED, .resource = name, .reason = "failed", .text = text};
+	change.is_maintained = instant_before(
+	    platform_now(), instant_later(instance_at(runner, index)->now.maintenance_until,
+	                                  role_at(runner, r)->maintenance_until));
 	if (instance_is_left_alone(runner, index) && resource->manual_stop.since.ns != 0) {
 		change.reason = "stopped";
 		why = resource->manual_stop.is_paused ? "paused by " : "stopped by ";

@@ -2,12 +2,13 @@
 """`failoverd history` and `failoverd why`: what real daemons wrote down, and golden stories.
 
 stories/faults has, for each fault, what the nodes of a namespace test wrote about it. The journals
-in stories itself are long ones of an earlier version, which must stay readable.
+in stories itself are long ones of an earlier version, and stories/unrecorded has the faults as
+0.10.0 wrote them. Both have no records of causes, and must stay readable.
 
 After a change of `why`, run `PYTHONPATH=tests test_history.py --update` and read the
 diff. After a change of what the daemon writes, first capture the faults again:
 
-    FAILOVERD_CAPTURE=1 /usr/bin/python3 -m pytest tests/real/netns/test_{why,fencing}.py
+    FAILOVERD_CAPTURE=1 /usr/bin/python3 -m pytest tests/real/netns/*/test_{why,fencing}.py
 """
 
 import itertools
@@ -72,9 +73,9 @@ def test_the_stories_of_each_member(member, tmp_path):
     assert told(member, tmp_path) == (STORIES / f"{member}.txt").read_text()
 
 
-def story_of(fault, path):
+def story_of(fault, path, folder="faults"):
     """What `why` says on each node, without the help of the others."""
-    lines = (STORIES / "faults" / f"{fault}.jsonl").read_text().splitlines(keepends=True)
+    lines = (STORIES / folder / f"{fault}.jsonl").read_text().splitlines(keepends=True)
     role = json.loads(lines[0])["role"]
     parts = []
     for member, own in itertools.groupby(lines, lambda line: json.loads(line)["member"]):
@@ -104,9 +105,25 @@ def test_the_story_of_each_fault(fault, tmp_path):
     assert re.search(rf"^\w+ went from .*{FAULTS[fault]}", story, re.M)
 
 
+@pytest.mark.parametrize(
+    "fault, observed",
+    [
+        ("move", r'alpha logged "releasing at epoch 1: moved by an operator; next is beta"'),
+        ("isolation", r'beta logged "lease expired at epoch 2: no quorum for '),
+        ("power-off", r'alpha logged ".* the host had lost power, crashed or been reset"'),
+        ("freeze", r'beta logged "alpha is unreachable: '),
+    ],
+)
+def test_without_a_record_only_what_was_observed_is_told(fault, observed, tmp_path):
+    story = story_of(fault, tmp_path, "unrecorded")
+    causes = re.findall(r"^web went from .*", story, re.M)
+    assert len(causes) == 2 and all(": the cause is not recorded" in line for line in causes)
+    assert re.search(f"not recorded; {observed}", story), story
+
+
 def test_a_vote_that_waited_for_a_frozen_owner_does_not_shorten_the_outage(tmp_path):
-    story = story_of("freeze", tmp_path).partition("beta# ")[0]
-    assert re.search(r"last votes: .*\(took \d{4} ms\)", story), "no late vote: capture it again"
+    story = story_of("freeze", tmp_path, "unrecorded").partition("beta# ")[0]
+    assert re.search(r"last votes: .*\(took \d{4} ms\)", story)
     down, frozen = re.search(r"\+(\d+) ms  alpha  .* not scheduled for (\d+) ms", story).groups()
     assert int(down) >= int(frozen), story
 

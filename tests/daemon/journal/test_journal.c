@@ -387,7 +387,8 @@ START_TEST(the_next_start_tells_how_the_daemon_ended)
 	entry.boot = ends[_i].boot;
 	append(&bench, line, journal_encode(&entry, line));
 	open_journal(&bench);
-	journal_begin(bench.journal, &config, false);
+	journal_begin(bench.journal, &config,
+	              journal_last_exit(bench.journal, config.watchdog_device));
 	finish(&bench);
 	ck_assert_uint_eq(read_all(&bench, &last, &damaged), 2);
 	ck_assert_str_eq(last.event, "daemon-started");

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * tools/history/explain.c: causes that the recorded stories (test_history.py) do not have,
+ * tools/history/explain.c: outages that the recorded stories (test_history.py) do not have,
  * each from a few entries; and the text form of entries and times. The role is web, this member
  * alpha.
  */
@@ -19,32 +19,47 @@ enum { LINES_MAX = 24, NOW_MS = 100000 };
 #define UP_ON_ALPHA  "0 alpha acquired 1", "9 alpha up 1"
 #define SEEN_ON_BETA "0 alpha owner-seen 1 peer=beta"
 #define EXITED       " resource=app :resource app: exited"
+/* Parts of a line with the record of a cause. */
+#define BECAUSE " :web: cause: "
+#define PLANNED " planned=1 asked_on=w1"
+#define STOPPED PLANNED " peer=alpha reason=stopped" BECAUSE "it was stopped by an operator, on w1"
+#define MOVED   PLANNED " peer=beta reason=moved" BECAUSE "it was moved by an operator, on w1"
+#define FAILED  " peer=alpha reason=failed" BECAUSE "it failed on alpha"
+#define FROZEN  " peer=alpha reason=frozen" BECAUSE "alpha was frozen"
+#define CUT_OFF " peer=alpha reason=cut-off" BECAUSE "alpha was cut off"
+#define SILENT  " peer=beta reason=silent" BECAUSE "beta fell silent"
+#define CRASHED " interruption=7 peer=alpha reason=interrupted" BECAUSE "resource app: exited"
 
 /* A line is "MS MEMBER EVENT EPOCH KEY=VALUE... :TEXT"; with an epoch it is about web. */
 static const struct story {
 	const char *lines[LINES_MAX];
 	struct why_query question;
 	const char *cause, *outage, *attempts, *more; /* NULL: not compared */
+	bool is_planned;
 } stories[] = {
     {
 	.lines = {UP_ON_ALPHA, "5000 alpha wanted 1 asked_on=w1",
-                  "5001 alpha releasing 1 reason=stop", "5004 alpha released 1"},
+                  "5001 alpha releasing 1 reason=stop", "5001 alpha cause 1" STOPPED,
+                  "5004 alpha released 1"},
 	.question = {.is_majority = true},
 	.cause = "web is down: it was stopped by an operator, on w1",
 	.outage = "web has been down for 94.9 s: since the first resource that stopped on alpha.",
 	.more = "No journal could be fetched from w1.",
+	.is_planned = true,
     },
     {
 	.lines = {UP_ON_ALPHA, "5000 alpha wanted 1 reason=stopped asked_on=w1",
-                  "5001 alpha releasing 1 reason=stop", "5004 alpha released 1",
-                  "9000 alpha wanted 1 reason=started asked_on=w1"},
+                  "5001 alpha releasing 1 reason=stop", "5001 alpha cause 1" STOPPED,
+                  "5004 alpha released 1", "9000 alpha wanted 1 reason=started asked_on=w1"},
 	.question = {.is_majority = true},
 	.cause = "web is down: it was stopped by an operator, on w1; an operator started the role "
 		 "again, but it has not come up",
+	.is_planned = true,
     },
     {
 	/* The obstacle has ended, and that of beta has not. */
-	.lines = {UP_ON_ALPHA, "5000 alpha releasing 1 reason=failed", "5004 alpha released 1",
+	.lines = {UP_ON_ALPHA, "5000 alpha releasing 1 reason=failed", "5000 alpha cause 1" FAILED,
+                  "5004 alpha released 1",
                   "8000 beta unowned 1 reason=unfit :web: no owner: it is paused",
                   "9000 alpha unowned 1 reason=maintenance :web: no owner: in maintenance",
                   "9900 alpha maintenance-over 0"},
@@ -53,68 +68,127 @@ static const struct story {
     },
     {
 	/* Another daemon reported the obstacle. */
-	.lines = {UP_ON_ALPHA, "5000 alpha releasing 1 reason=failed", "5004 alpha released 1",
+	.lines = {UP_ON_ALPHA, "5000 alpha releasing 1 reason=failed", "5000 alpha cause 1" FAILED,
+                  "5004 alpha released 1",
                   "8000 beta unowned 1 reason=booting :web: no owner: a node is booting",
                   "9900 beta daemon-started 0 reason=boot"},
 	.question = {.is_majority = true},
 	.cause = "web is down: it failed on alpha",
     },
     {
-	/* The role makes room for a follower that has failed here. */
-	.lines =
-	    {UP_ON_ALPHA, "20 alpha acquired 1 role=api",
-             "2000 alpha resource-failed 1 role=api" EXITED,
-             "2001 alpha releasing 1 role=api reason=failed",
-             "5000 alpha releasing 1 reason=constraint :web: releasing: api, which cannot stay",
-             "5002 alpha interrupted 1 reason=release", "5060 alpha owner-seen 2 peer=beta"},
-	.cause =
-	    "web went from alpha to beta: api, which cannot stay; role api had stopped because "
-	    "it failed on alpha: resource app: exited",
-    },
-    {
-	/* The carrier was back long before the node gave the role up. */
-	.lines = {UP_ON_ALPHA,
-                  "50 alpha unable 1 :web: not possible here: resource ip: eth0 has no carrier",
-                  "90 alpha fit 1", "5000 alpha releasing 1 reason=unfit",
-                  "5002 alpha interrupted 1 reason=release", "5060 alpha owner-seen 2 peer=beta"},
-	.cause = "web went from alpha to beta: alpha cannot run the role",
-    },
-    {
-	/* The drain was over when the node gave the role up. */
+	/* Without a record, no command is taken for the cause. */
 	.lines = {SEEN_ON_BETA, "1000 alpha command 0 reason=pause peer=beta",
                   "2000 alpha command 0 reason=resume peer=beta", "9000 alpha acquired 2",
                   "9009 alpha up 2"},
-	.cause = "web went from beta to alpha: beta released it",
+	.cause = "web went from beta to alpha: the cause is not recorded",
     },
     {
 	/* The command had brought the role to the node that has now given it up. */
 	.lines = {UP_ON_ALPHA, "1000 alpha command 1 reason=move",
-                  "1001 alpha releasing 1 reason=move", "1004 alpha released 1",
-                  "1010 alpha owner-seen 2 peer=beta", "9000 alpha acquired 3", "9009 alpha up 3"},
-	.cause = "web went from beta to alpha: beta released it",
+                  "1001 alpha releasing 1 reason=move",
+                  "1001 alpha cause 1" PLANNED " peer=alpha reason=moved" BECAUSE "it was moved",
+                  "1004 alpha released 1", "1010 alpha owner-seen 2 peer=beta",
+                  "9000 alpha acquired 3", "9009 alpha up 3"},
+	.cause = "web went from beta to alpha: the cause is not recorded",
+    },
+    {
+	/* A later shutdown of the former owner is not the cause of a stop. */
+	.lines = {SEEN_ON_BETA, "1000 w1 command 1 reason=stop user=ann",
+                  "1005 alpha cause 1" PLANNED " peer=beta reason=stopped" BECAUSE
+                  "it was stopped by an operator, on w1",
+                  "2000 w1 command 1 reason=stop user=bob",
+                  "3000 alpha member-leaving 0 peer=beta"},
+	.question = {.is_majority = true},
+	.cause = "web is down: it was stopped by ann, on w1",
+	.outage = "web has been down for 98.9 s: since the first resource that stopped on beta.",
+	.is_planned = true,
+    },
+    {
+	/* A refused command is not the cause, and a record that came late keeps its time. */
+	.lines = {SEEN_ON_BETA, "1000 w1 command 1 reason=move user=ann",
+                  "1001 w1 command 1 reason=move user=bob",
+                  "1002 w1 command-refused 1 reason=move user=bob", "1100 alpha acquired 2",
+                  "1110 alpha up 2", "2000 w1 command 1 reason=move user=eve",
+                  "3010 alpha cause 1 ago_ms=2000" MOVED},
+	.cause = "web went from beta to alpha: it was moved by ann, on w1",
+	.outage = "web was down for 100 ms: from the first resource that stopped on beta until it "
+		  "was up on alpha.",
+	.is_planned = true,
+    },
+    {
+	/* A move is not planned work if the next owner has failed. */
+	.lines = {SEEN_ON_BETA, "1000 alpha cause 1" MOVED,
+                  "1500 alpha cause 2 peer=gamma reason=failed" BECAUSE "it failed on gamma",
+                  "2000 alpha acquired 3", "2010 alpha up 3"},
+	.cause = "web went from beta to alpha: it was moved by an operator, on w1",
+    },
+    {
+	/* The owner's record wins over what the others saw, whichever came first. */
+	.lines = {SEEN_ON_BETA, "4000 w1 cause 1 peer=beta reason=frozen" BECAUSE "beta was frozen",
+                  "5000 alpha cause 1" SILENT, "5010 alpha acquired 2", "5020 alpha up 2"},
+	.cause = "web went from beta to alpha: beta was frozen",
+    },
+    {
+	/* The role had failed before its owner was shut down. */
+	.lines = {SEEN_ON_BETA,
+                  "1000 alpha cause 1 interruption=7 peer=beta reason=interrupted" BECAUSE
+                  "resource app: exited",
+                  "5000 alpha cause 1 interruption=7 peer=beta reason=shutdown" BECAUSE
+                  "beta was shut down",
+                  "5010 alpha acquired 2", "5020 alpha up 2"},
+	.cause = "web went from beta to alpha: resource app: exited; then beta was shut down",
+    },
+    {
+	/* An interruption that had ended is not the cause. */
+	.lines = {SEEN_ON_BETA,
+                  "1000 alpha cause 1 interruption=7 peer=beta reason=interrupted" BECAUSE
+                  "resource app: exited",
+                  "5000 alpha cause 1" MOVED, "5010 alpha acquired 2", "5020 alpha up 2"},
+	.cause = "web went from beta to alpha: it was moved by an operator, on w1",
+	.is_planned = true,
+    },
+    {
+	/* The record is of the cluster that had this state directory before. */
+	.lines = {SEEN_ON_BETA, "10 alpha cause 1" MOVED, "20 alpha cluster-formed 0",
+                  "2000 alpha acquired 1", "2010 alpha up 1",
+                  "2020 alpha cause 1 peer=gamma reason=failed" BECAUSE "it failed on gamma",
+                  "5000 alpha lease-over 1 :web: lease expired",
+                  "5010 alpha owner-seen 2 peer=beta"},
+	.cause = "web went from alpha to beta: the cause is not recorded; alpha logged \"lease "
+		 "expired\"",
+    },
+    {
+	/* A journal of 0.10.0 has no records. */
+	.lines =
+	    {UP_ON_ALPHA,
+             "50 alpha releasing 1 reason=move :web: releasing at epoch 1: moved by an operator",
+             "52 alpha interrupted 1 reason=release", "60 alpha owner-seen 2 peer=beta"},
+	.cause = "web went from alpha to beta: the cause is not recorded; alpha logged \"releasing "
+		 "at epoch 1: moved by an operator\"",
     },
     {
 	/* That it had acquired the role never reached the disk. */
 	.lines = {SEEN_ON_BETA, "5000 alpha daemon-started 0 reason=crash-loop",
-                  "5400 alpha releasing 2 reason=shutdown", "5405 alpha released 2",
-                  "5410 alpha owner-seen 3 peer=beta"},
+                  "5400 alpha releasing 2 reason=shutdown",
+                  "5400 alpha cause 2 peer=alpha reason=crash-loop" BECAUSE
+                  "the daemon on alpha kept crashing",
+                  "5405 alpha released 2", "5410 alpha owner-seen 3 peer=beta"},
 	.cause = "web went from alpha to beta: the daemon on alpha kept crashing",
     },
     {
 	.lines = {UP_ON_ALPHA, "5000 alpha process-paused 0 :not scheduled for 3000 ms",
-                  "5000 alpha lease-over 1 silent_ms=3000", "5100 alpha owner-seen 2 peer=beta"},
-	.cause = "web went from alpha to beta: alpha was frozen: not scheduled for 3000 ms",
+                  "5000 alpha lease-over 1 silent_ms=3000", "5000 alpha cause 1" FROZEN,
+                  "5100 alpha owner-seen 2 peer=beta"},
+	.cause = "web went from alpha to beta: alpha was frozen",
 	.outage = "",
 	.more = "No journal could be fetched from beta.",
     },
     {
 	/* It has resumed, and has not heard the others yet. */
 	.lines = {UP_ON_ALPHA, "5000 alpha process-paused 0 :not scheduled for 3000 ms",
-                  "5000 alpha lease-over 1 silent_ms=3000"},
+                  "5000 alpha lease-over 1 silent_ms=3000", "5000 alpha cause 1" FROZEN},
 	.question = {.is_running = true},
-	.cause =
-	    "web has no owner, as far as member alpha knows: alpha was frozen: not scheduled for "
-	    "3000 ms",
+	.cause = "web has no owner, as far as member alpha knows: alpha was frozen",
 	.outage = "",
     },
     {
@@ -122,39 +196,26 @@ static const struct story {
 	.lines = {UP_ON_ALPHA, "2200 beta member-lost 0 peer=alpha silent_ms=200",
                   "2300 beta acquired 2", "2310 beta up 2",
                   "5000 alpha process-paused 0 :not scheduled for 3000 ms",
-                  "5000 alpha lease-over 1 silent_ms=3000", "5001 alpha released 1"},
+                  "5000 alpha lease-over 1 silent_ms=3000", "5000 alpha cause 1" FROZEN,
+                  "5001 alpha released 1"},
 	.question = {.is_majority = true},
-	.cause = "web went from alpha to beta: alpha was frozen: not scheduled for 3000 ms",
+	.cause = "web went from alpha to beta: alpha was frozen",
 	.outage = "web was down for 310 ms: from the loss of contact with alpha until it was up on "
 		  "beta.",
 	.more = "",
     },
     {
-	.lines = {UP_ON_ALPHA, "5000 alpha stalled 1", "5100 alpha owner-seen 2 peer=beta"},
-	.cause = "web went from alpha to beta: the role's resources on alpha stopped responding",
-    },
-    {
 	.lines = {UP_ON_ALPHA,
-                  "50 alpha unable 1 :web: not possible here: resource ip: eth0 has no carrier",
-                  "51 alpha releasing 1 reason=unfit", "52 alpha interrupted 1 reason=release",
-                  "60 alpha owner-seen 2 peer=beta"},
-	.cause = "web went from alpha to beta: alpha cannot run the role: resource ip: eth0 has no "
-		 "carrier",
-    },
-    {
-	.lines = {UP_ON_ALPHA,
-                  "50 alpha releasing 1 reason=failback :web: releasing: failback; next is beta",
-                  "52 alpha interrupted 1 reason=release", "60 alpha owner-seen 2 peer=beta"},
-	.cause = "web went from alpha to beta: failback; next is beta",
-    },
-    {
-	.lines = {UP_ON_ALPHA, "99999 alpha daemon-started 0 reason=power-lost",
+                  "99998 alpha cause 1 peer=alpha reason=power-lost" BECAUSE
+                  "alpha lost power, crashed or was reset",
+                  "99999 alpha daemon-started 0 reason=power-lost",
                   "99999 alpha owner-seen 2 peer=beta"},
 	.cause = "web went from alpha to beta: alpha lost power, crashed or was reset",
     },
     {
 	.lines = {SEEN_ON_BETA, "5000 alpha member-lost 0 peer=beta silent_ms=200",
-                  "6000 alpha fenced 0 peer=beta", "6010 alpha acquired 2", "6019 alpha up 2"},
+                  "5000 alpha cause 1" SILENT, "6000 alpha fenced 0 peer=beta",
+                  "6010 alpha acquired 2", "6019 alpha up 2"},
 	.cause = "web went from beta to alpha: beta fell silent, and has not been heard since: it "
 		 "is powered off, hung or cut off; it was fenced",
 	.outage = "web was down for 1219 ms: from the loss of contact with beta until it was up on "
@@ -163,7 +224,7 @@ static const struct story {
     {
 	/* It is reported as lost only when its lease would have ended. */
 	.lines = {SEEN_ON_BETA, "5000 alpha found-off 0 peer=beta silent_ms=700 interval_ms=100",
-                  "5010 alpha acquired 2", "5019 alpha up 2",
+                  "5000 alpha cause 1" SILENT, "5010 alpha acquired 2", "5019 alpha up 2",
                   "6300 alpha member-lost 0 peer=beta silent_ms=2000 interval_ms=100"},
 	.cause = "web went from beta to alpha: beta fell silent, and its fence agent found it "
 		 "powered off",
@@ -171,20 +232,19 @@ static const struct story {
 		  "until it was up on alpha.",
     },
     {
-	.lines = {SEEN_ON_BETA, "5000 alpha member-lost 0 peer=beta silent_ms=200",
+	.lines = {SEEN_ON_BETA, "5000 alpha member-lost 0 peer=beta silent_ms=200 :beta is lost",
                   "5001 alpha quorum-lost 0", "90000 alpha quorum-back 0",
                   "90001 alpha owner-seen 2 peer=w2"},
-	.cause = "web went from beta to w2: beta fell silent, and has not been heard since: it is "
-		 "powered off, hung or cut off",
+	.cause =
+	    "web went from beta to w2: the cause is not recorded; alpha logged \"beta is lost\"",
 	.outage = "",
     },
     {
-	.lines = {SEEN_ON_BETA, "5000 alpha member-lost 0 peer=beta silent_ms=200",
+	.lines = {SEEN_ON_BETA, "5000 alpha member-lost 0 peer=beta silent_ms=200 :beta is lost",
                   "5001 alpha quorum-lost 0",
                   "9000 alpha unowned 1 reason=no-quorum :web: no owner: no quorum"},
-	.cause = "web has no owner, as far as member alpha knows: beta fell silent, and has not "
-		 "been heard since: it is powered off, hung or cut off; "
-		 "alpha cannot acquire the role: no quorum",
+	.cause = "web has no owner, as far as member alpha knows: the cause is not recorded; alpha "
+		 "logged \"beta is lost\"; alpha cannot acquire the role: no quorum",
     },
     {
 	.lines = {SEEN_ON_BETA, "5001 alpha quorum-lost 0", "9000 alpha unowned 1 reason=no-quorum",
@@ -194,27 +254,23 @@ static const struct story {
     {
 	.lines = {SEEN_ON_BETA, "5000 alpha quorum-lost 0", "9000 alpha unowned 1 reason=no-quorum",
                   "9900 alpha quorum-back 0", "20000 alpha member-lost 0 peer=beta silent_ms=200",
-                  "20500 alpha acquired 2", "20509 alpha up 2"},
+                  "20000 alpha cause 1" SILENT, "20500 alpha acquired 2", "20509 alpha up 2"},
 	.cause = "web went from beta to alpha: beta fell silent, and has not been heard since: it "
 		 "is powered off, hung or cut off",
     },
     {
-	.lines = {UP_ON_ALPHA, "5000 alpha releasing 1 reason=shutdown", "5004 alpha released 1",
-                  "95000 alpha daemon-started 0 reason=start",
+	.lines = {UP_ON_ALPHA, "5000 alpha releasing 1 reason=shutdown",
+                  "5000 alpha cause 1 peer=alpha reason=shutdown" BECAUSE
+                  "the daemon on alpha was shut down",
+                  "5004 alpha released 1", "95000 alpha daemon-started 0 reason=start",
                   "95010 alpha owner-seen 2 peer=beta"},
 	.cause = "web went from alpha to beta: the daemon on alpha was shut down",
 	.outage = "",
     },
     {
-	.lines = {SEEN_ON_BETA, "5000 alpha member-one-way 0 peer=beta", "5300 alpha acquired 2",
-                  "5309 alpha up 2"},
-	.cause = "web went from beta to alpha: beta could send heartbeats, but received none from "
-		 "the other members",
-    },
-    {
 	.lines = {UP_ON_ALPHA, "5070 alpha resource-failed 1" EXITED,
                   "5070 alpha interrupted 1 reason=failed :web: interrupted: resource app: exited",
-                  "5090 alpha restored 1"},
+                  "5070 alpha cause 1" CRASHED, "5090 alpha restored 1"},
 	.cause = "web stayed on alpha, and was interrupted: resource app: exited",
 	.outage =
 	    "web was down for 20 ms: from the first resource that stopped on alpha until it was "
@@ -231,47 +287,48 @@ static const struct story {
     {
 	.lines = {UP_ON_ALPHA, "1000 alpha process-paused 0",
                   "5000 alpha member-lost 0 peer=beta silent_ms=200",
-                  "5000 alpha lease-over 1 silent_ms=200", "5100 beta acquired 2",
-                  "5110 beta up 2"},
-	.cause = "web went from alpha to beta: alpha was cut off from the other members",
+                  "5000 alpha lease-over 1 silent_ms=200", "5000 alpha cause 1" CUT_OFF,
+                  "5100 beta acquired 2", "5110 beta up 2"},
+	.cause = "web went from alpha to beta: alpha was cut off",
 	.outage = "web was down for 310 ms: from the loss of contact with alpha until it was up on "
 		  "beta.\nClients that could still reach alpha were served longer, and waited "
 		  "110 ms.",
     },
     {
-	/* The new daemon had renewed the lease. */
-	.lines = {UP_ON_ALPHA, "1000 alpha daemon-started 0 reason=killed",
-                  "5000 alpha member-lost 0 peer=beta silent_ms=200",
-                  "5000 alpha lease-over 1 silent_ms=200", "5100 alpha owner-seen 2 peer=beta"},
-	.cause = "web went from alpha to beta: alpha was cut off from the other members",
-    },
-    {
-	/* It had not, and stops what it found before it says why. */
-	.lines = {UP_ON_ALPHA, "5000 alpha daemon-started 0 reason=killed",
-                  "5000 alpha interrupted 1 reason=release",
-                  "5000 alpha lease-over 1 silent_ms=400", "5100 alpha owner-seen 2 peer=beta"},
-	.cause = "web went from alpha to beta: the daemon on alpha was killed or crashed",
-    },
-    {
 	/* What was restarted is another resource. */
 	.lines = {UP_ON_ALPHA, "2070 alpha resource-failed 1 resource=db",
-                  "2070 alpha interrupted 1 reason=failed", "2090 alpha restored 1",
-                  "5000 alpha resource-failed 1" EXITED, "5000 alpha interrupted 1 reason=failed",
-                  "5001 alpha releasing 1 reason=failed", "5100 alpha owner-seen 2 peer=beta"},
-	.cause = "web went from alpha to beta: it failed on alpha: resource app: exited",
+                  "2070 alpha interrupted 1 reason=failed",
+                  "2070 alpha cause 1 interruption=6 peer=alpha reason=interrupted" BECAUSE
+                  "resource db: exited",
+                  "2090 alpha restored 1", "5000 alpha resource-failed 1" EXITED,
+                  "5000 alpha interrupted 1 reason=failed", "5000 alpha cause 1" CRASHED,
+                  "5001 alpha releasing 1 reason=failed",
+                  "5001 alpha cause 1 interruption=7" FAILED, "5100 alpha owner-seen 2 peer=beta"},
+	.cause = "web went from alpha to beta: it failed on alpha",
     },
     {
 	/* Neither an owner that never came up nor a program that ends at once ends an outage. */
-	.lines = {UP_ON_ALPHA, "5000 alpha resource-failed 1" EXITED,
-                  "5000 alpha interrupted 1 reason=failed", "5001 alpha releasing 1 reason=failed",
-                  "5002 alpha released 1", "5010 beta acquired 2",
-                  "5020 beta resource-failed 2 resource=db", "5030 beta released 2",
-                  "10000 alpha acquired 3", "10010 alpha up 3",
-                  "10050 alpha resource-failed 3" EXITED, "10050 alpha interrupted 3 reason=failed",
-                  "10060 alpha released 3", "20000 beta acquired 4",
-                  "20020 beta resource-failed 4 resource=db", "20030 beta released 4",
-                  "82600 beta acquired 5", "83000 beta up 5"},
-	.cause = "web went from alpha to beta: it failed on alpha: resource app: exited",
+	.lines = {UP_ON_ALPHA,
+                  "5000 alpha resource-failed 1" EXITED,
+                  "5000 alpha interrupted 1 reason=failed",
+                  "5000 alpha cause 1" CRASHED,
+                  "5001 alpha releasing 1 reason=failed",
+                  "5001 alpha cause 1 interruption=7" FAILED,
+                  "5002 alpha released 1",
+                  "5010 beta acquired 2",
+                  "5020 beta resource-failed 2 resource=db",
+                  "5030 beta released 2",
+                  "10000 alpha acquired 3",
+                  "10010 alpha up 3",
+                  "10050 alpha resource-failed 3" EXITED,
+                  "10050 alpha interrupted 3 reason=failed",
+                  "10060 alpha released 3",
+                  "20000 beta acquired 4",
+                  "20020 beta resource-failed 4 resource=db",
+                  "20030 beta released 4",
+                  "82600 beta acquired 5",
+                  "83000 beta up 5"},
+	.cause = "web went from alpha to beta: it failed on alpha",
 	.outage = "web was down for 78.0 s: from the first resource that stopped on alpha until it "
 		  "was up on beta.",
 	.attempts = "3 attempts to start the role failed: db on beta (2 times), app on alpha.",
@@ -327,6 +384,8 @@ static void set_field(struct journal_entry *entry, const char *key, const char *
 		journal_set(entry->asked_on, sizeof entry->asked_on, value);
 	else if (strcmp(key, "resource") == 0)
 		journal_set(entry->resource, sizeof entry->resource, value);
+	else if (strcmp(key, "user") == 0)
+		journal_set(entry->user, sizeof entry->user, value);
 	else if (strcmp(key, "role") == 0)
 		journal_set(entry->role, sizeof entry->role, value);
 	else if (strcmp(key, "seq") == 0)
@@ -382,6 +441,7 @@ START_TEST(each_cause_is_explained)
 		ck_assert_str_eq(why.attempts, story->attempts);
 	if (story->more != NULL)
 		ck_assert_str_eq(why.more, story->more);
+	ck_assert_int_eq(why.is_planned, story->is_planned);
 }
 END_TEST
 

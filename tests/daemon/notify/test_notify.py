@@ -46,6 +46,7 @@ def test_people_hear_of_a_takeover_in_its_order(told):
     last = dict(line.split("=", 1) for line in lines(told.alpha, "last"))
     assert (last["FAILOVERD_CLUSTER"], last["FAILOVERD_NODE"]) == ("local", "alpha")
     assert "web" in last["FAILOVERD_TEXT"] and int(last["FAILOVERD_EPOCH"]) > 0
+    assert "FAILOVERD_CAUSE" not in last
     assert lines(told.w1) == [], "what is normal at a start is no news"
 
     told.alpha.kill()
@@ -55,9 +56,12 @@ def test_people_hear_of_a_takeover_in_its_order(told):
     assert {"FAILOVERD_REASON=takeover", "FAILOVERD_PREVIOUS_OWNER=alpha"} <= set(
         lines(told.beta, "last")
     )
+    assert {"FAILOVERD_CAUSE=silent", "FAILOVERD_CAUSE_TEXT=alpha fell silent"} <= set(
+        lines(told.beta, "last")
+    )
     assert told.beta.ask("stop", "web").returncode == DONE
     until(lambda: "released web" in lines(told.beta), "beta tells that web is down")
-    assert "FAILOVERD_REASON=stop" in lines(told.beta, "last")
+    assert {"FAILOVERD_REASON=stop", "FAILOVERD_CAUSE=stopped"} <= set(lines(told.beta, "last"))
 
 
 def test_a_command_that_hangs_is_killed_and_run_again(told):

@@ -103,7 +103,7 @@ static void blow(uv_timer_t *timer)
 	}
 }
 
-static bool make(void *context, enum query_subject document, struct buffer *out)
+static bool make(void *context, enum query_subject document, uint64_t, struct buffer *out)
 {
 	struct end *end = context;
 

@@ -122,3 +122,11 @@ test('forecast', executable('test_forecast', 'test_forecast.c', dependencies: [s
 executable('step_cost', 'step_cost.c', dependencies: world, link_args: '-Wl,--wrap=member_step')
 
 subdir('resources')
+
+subdir('causes')
+test_causes = executable('test_causes', 'test_causes.c', dependencies: causes)
+test('causes', test_causes, suite: 'sim', timeout: 600)
+test('causes-more', test_causes, args: ['--first', '1001', '--seeds', '10000'],
+  suite: ['sim', 'release'], timeout: 600, priority: 2)
+test('causes-fresh', find_program('campaign'), args: [test_causes, '--seeds', '100000'],
+  suite: ['sim', 'long'], timeout: 0)
