@@ -17,7 +17,7 @@ if get_option('fuzzers')
   fuzzed_text = static_library('fuzzed_text', config_sources, include_directories: root,
     dependencies: fuzz_dependencies, override_options: ['optimization=2'],
     c_args: [sanitized, '-fno-sanitize-coverage=trace-cmp,stack-depth,indirect-calls'])
-  fuzzed = static_library('fuzzed', proto_sources, control_sources, import_sources,
+  fuzzed = static_library('fuzzed', proto_sources, control_sources, import_sources, tools_headers,
     files('game.c', 'game_copy.c', 'game_step.c', 'imported.c',
       '../proto/pages.c', '../proto/random.c',
       '../proto/sealed.c', 'admitted.c',
