@@ -11,7 +11,7 @@
 need_postgresql 15 99
 
 cat >"$work/try" <<'TXT'
-initdb -D one --no-sync >/dev/null 2>&1
+initdb -D one --data-checksums --no-sync >/dev/null 2>&1
 echo "listen_addresses = ''" >>one/postgresql.conf
 touch one/standby.signal
 cp -a one two
