@@ -113,6 +113,7 @@ class Member(base.Member):
         self.launcher = []  # the words before the command of its next daemon
         self.is_honest = True  # what it recorded counts
         self.is_current = True  # its status follows the schema of this version
+        self.earlier = None  # the program of another version that it has had
         for part in ("state", "run"):
             (directory / part).mkdir()
         self.install(program)
@@ -126,6 +127,7 @@ class Member(base.Member):
         shutil.copy(program, fresh)
         fresh.rename(self.binary)
         self.is_current = program == paths.FAILOVERD
+        self.earlier = self.earlier if self.is_current else program
 
 
 class Cluster(Faults, base.Cluster):
@@ -583,7 +585,8 @@ class Cluster(Faults, base.Cluster):
             for address in role.addresses
             for overlap in self.watch.overlaps(address, silenced)
         ]
-        found += recordings.violations(self.audited())
+        earlier = next((each.earlier for each in self.members.values() if each.earlier), None)
+        found += recordings.violations(self.audited(), earlier)
         return found + super().violations() + self.complaints()
 
     def complaints(self):

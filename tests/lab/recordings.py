@@ -12,15 +12,24 @@ def files_of(state_directories):
     )
 
 
-def violations(state_directories):
-    """In words; nothing: the recordings prove what was promised, and replay to the same."""
-    files = files_of(state_directories)
+def audit(program, files):
     if not files:
         return []
-    done = subprocess.run(
-        [paths.FAILOVERD, "replay", "--audit", *files], capture_output=True, text=True
-    )
+    done = subprocess.run([program, "replay", "--audit", *files], capture_output=True, text=True)
     return [] if done.returncode == 0 else [f"audit: {(done.stdout + done.stderr).strip()}"]
+
+
+def violations(state_directories, earlier=None):
+    """In words; nothing: the recordings prove what was promised, and replay to the same. If members
+    have run the program `earlier`, it audits the recordings of its release."""
+    files = files_of(state_directories)
+    theirs = [
+        file
+        for file in files
+        if earlier and "the release that made it" in "".join(audit(paths.FAILOVERD, [file]))
+    ]
+    ours = [file for file in files if file not in theirs]
+    return audit(paths.FAILOVERD, ours) + audit(earlier, theirs)
 
 
 def wait_all_found(cluster):
