@@ -6,10 +6,20 @@
 #include "proto/explain/copies_view.h"
 #include "proto/progress/judge.h"
 
+/* A member that has given a role up keeps the definition with which it ran the role, and so does
+ * not know the one in its file. */
+static bool knows_definition(const struct judge *judge)
+{
+	return !judge->m->setup->roles[judge->role].retired;
+}
+
 static uint32_t definition_of(const struct judge *judge)
 {
-	return judge->goal->definition != 0 ? judge->goal->definition
-	                                    : judge->m->setup->roles[judge->role].definition;
+	if (judge->goal->definition != 0)
+		return judge->goal->definition;
+	return knows_definition(judge) || judge->view.owner == NO_MEMBER
+	           ? judge->m->setup->roles[judge->role].definition
+	           : judge_node(judge, judge->role, judge->view.owner).definition;
 }
 
 static bool is_meant(const struct judge *judge, uint8_t node)
@@ -111,7 +121,7 @@ struct goal_progress judge_definition(const struct judge *judge)
 {
 	const struct setup *setup = judge->m->setup;
 
-	if (judge->goal->node == NO_MEMBER &&
+	if (judge->goal->node == NO_MEMBER && knows_definition(judge) &&
 	    definition_of(judge) != setup->roles[judge->role].definition)
 		return judge_say(judge, PROGRESS_PENDING, REASON_DEFINITION, setup->self);
 	if (judge_is_stopped(judge))

@@ -391,7 +391,9 @@ static void remark_on(const struct verification *verification, const struct role
 			             text_or(role->progress.text, name), name);
 		return;
 	}
-	if (verification->scope == VERIFY_MEMBER && view_node(role, role->owner)->config_differs)
+	if (verification->scope == VERIFY_MEMBER &&
+	    lists(verification, impact, verification->status->self) &&
+	    view_node(role, role->owner)->config_differs)
 		(void)printf(
 		    "role %s runs on %s with another definition, so the new one has not been "
 		    "tried\n",

@@ -244,6 +244,15 @@ def test_a_push_waits_for_the_role_that_it_adds(hosts, nodes):
     assert_serves(hosts, "mail")
 
 
+def test_a_push_from_the_node_that_a_role_leaves_sees_it_up_on_the_other(hosts):
+    alpha = hosts.start().alpha
+    hosts.edit(alpha, ("alpha, beta", "beta"))
+    hosts.push()
+    assert_serves(hosts)
+    progress = role(alpha, "web")["progress"]
+    assert (progress["state"], progress["node"]) == ("done", "beta")
+
+
 def test_a_reload_waits_for_the_role_that_it_starts(hosts):
     alpha, beta = hosts.start().cluster.nodes
     for member in beta, alpha:
