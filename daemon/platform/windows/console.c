@@ -35,7 +35,7 @@ bool console_remote_shell(char path[FILE_PATH_BYTES])
 
 	if (length == 0 || length >= MAX_PATH)
 		return false;
-	(void)text_format(program, TEXT_PATH_UNITS, L"%ls\\winrs.exe", directory);
+	(void)wide_format(program, TEXT_PATH_UNITS, L"%ls\\winrs.exe", directory);
 	return GetFileAttributesW(program) != INVALID_FILE_ATTRIBUTES &&
 	       text_from_wide(program, path, FILE_PATH_BYTES);
 }
@@ -64,8 +64,8 @@ enum code console_open_browser(uv_loop_t *loop, const char *url, char redirect[F
 	if (length == 0 || length >= MAX_PATH)
 		return error_set(error, CODE_SYSTEM,
 		                 "cannot open a browser: the Windows directory was not found");
-	(void)text_format(program, TEXT_PATH_UNITS, L"%ls\\explorer.exe", directory);
-	(void)text_format(line, TEXT_PATH_UNITS, L"explorer.exe \"%hs\"", url);
+	(void)wide_format(program, TEXT_PATH_UNITS, L"%ls\\explorer.exe", directory);
+	(void)wide_format(line, TEXT_PATH_UNITS, L"explorer.exe \"%hs\"", url);
 	if (!CreateProcessW(program, line, NULL, NULL, FALSE, 0, NULL, NULL, &start, &made))
 		return system_failure(error, GetLastError(), "explorer.exe");
 	CloseHandle(made.hThread);

@@ -133,7 +133,7 @@ static DWORD move_aside(const wchar_t *path, wchar_t aside[ASIDE_UNITS])
 	while (head > 0 && wcschr(L"\\/:", path[head - 1]) == NULL)
 		head--;
 	memcpy(aside, path, head * sizeof *path);
-	(void)text_format(aside + head, ASIDE_UNITS - head, L"removed-%lx-%I64x",
+	(void)wide_format(aside + head, ASIDE_UNITS - head, L"removed-%lx-%I64x",
 	                  GetCurrentThreadId(), (unsigned long long)platform_now().ns);
 	return reason_of(MoveFileExW(path, aside, 0));
 }

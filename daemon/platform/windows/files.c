@@ -477,7 +477,7 @@ static DWORD forget_once(const wchar_t *wide)
 	wchar_t aside[TEXT_PATH_UNITS + 16];
 	bool is_done = false;
 	for (int i = 0; i < FORGOTTEN_MAX; i++) {
-		(void)text_format(aside, TEXT_PATH_UNITS + 16, L"%ls.old%d", wide, i);
+		(void)wide_format(aside, TEXT_PATH_UNITS + 16, L"%ls.old%d", wide, i);
 		(void)DeleteFileW(aside);
 		if (!is_done && MoveFileExW(wide, aside, 0)) {
 			is_done = true;

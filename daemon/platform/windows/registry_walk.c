@@ -70,7 +70,7 @@ static void note_write(struct reader *reader, HKEY key)
 	if (at_s < walk->written_s)
 		return;
 	walk->written_s = at_s;
-	(void)text_format(cut, sizeof cut / sizeof *cut, L"%ls",
+	(void)wide_format(cut, sizeof cut / sizeof *cut, L"%ls",
 	                  reader->path + (reader->path[0] == L'\\'));
 	(void)text_from_wide(cut, walk->written, sizeof walk->written);
 }

@@ -235,9 +235,9 @@ static DWORD run_once(SC_HANDLE service, int *exit_code)
 	HANDLE readers[STREAMS], writers[STREAMS];
 	int pipes = 0;
 	for (; pipes < STREAMS && CreatePipe(&readers[pipes], &writers[pipes], NULL, 0); pipes++)
-		(void)text_format(texts[WORD_PIPES + pipes], WORD_UNITS, L"%lu",
+		(void)wide_format(texts[WORD_PIPES + pipes], WORD_UNITS, L"%lu",
 		                  HandleToULong(writers[pipes]));
-	(void)text_format(texts[WORD_PID], WORD_UNITS, L"%lu", GetCurrentProcessId());
+	(void)wide_format(texts[WORD_PID], WORD_UNITS, L"%lu", GetCurrentProcessId());
 	(void)GetCurrentDirectoryW(TEXT_PATH_UNITS, texts[WORD_DIRECTORY]);
 	DWORD reason = pipes < STREAMS                        ? ERROR_NO_SYSTEM_RESOURCES
 	               : StartServiceW(service, WORDS, words) ? ERROR_SUCCESS
@@ -261,7 +261,7 @@ static bool make_line(wchar_t line[ARGUMENTS_UNITS])
 	const wchar_t *rest = GetCommandLineW();
 	for (bool is_quoted = false; *rest != L'\0' && (is_quoted || *rest > L' '); rest++)
 		is_quoted ^= *rest == L'"';
-	return arguments_own_program(program) && text_format(line, ARGUMENTS_UNITS, L"\"%ls\"%ls",
+	return arguments_own_program(program) && wide_format(line, ARGUMENTS_UNITS, L"\"%ls\"%ls",
 	                                                     program, rest) < ARGUMENTS_UNITS - 1;
 }
 
@@ -287,7 +287,7 @@ enum code platform_rerun_as_service(int *exit_code, struct error *error)
 	if (!make_line(line))
 		return error_set(error, CODE_TOO_LARGE,
 		                 "the command line is too long for a temporary service");
-	(void)text_format(name, WORD_UNITS, L"failoverd-trial-%lu", GetCurrentProcessId());
+	(void)wide_format(name, WORD_UNITS, L"failoverd-trial-%lu", GetCurrentProcessId());
 	SC_HANDLE manager = OpenSCManagerW(NULL, NULL, SC_MANAGER_CREATE_SERVICE);
 	SC_HANDLE service =
 	    manager == NULL

@@ -44,7 +44,7 @@ static bool write_message(unsigned long number, DWORD language, char out[MESSAGE
 	       text_from_wide(wide, out, MESSAGE_BYTES);
 }
 
-int text_format(wchar_t *out, size_t size, const wchar_t *format, ...)
+int wide_format(wchar_t *out, size_t size, const wchar_t *format, ...)
 {
 	va_list arguments;
 

@@ -27,7 +27,7 @@ bool text_from_wide(const wchar_t *text, char *out, size_t size);
 /* Replaces swprintf, which would add 14 KB to the program. The formats are those of msvcrt.dll,
  * such as %I64x for 64 bits. `size` is at least 1, and longer text is truncated. Returns the
  * length. */
-int text_format(wchar_t *out, size_t size, const wchar_t *format, ...);
+int wide_format(wchar_t *out, size_t size, const wchar_t *format, ...);
 
 struct reason {
 	char text[TEXT_REASON_BYTES];

@@ -71,7 +71,7 @@ static bool make_pipe(HANDLE *reader, HANDLE *writer)
 {
 	wchar_t name[NAME_UNITS];
 	SECURITY_ATTRIBUTES inherited = {.nLength = sizeof inherited, .bInheritHandle = TRUE};
-	(void)text_format(name, NAME_UNITS, L"\\\\.\\pipe\\failoverd.output.%lu.%I64x",
+	(void)wide_format(name, NAME_UNITS, L"\\\\.\\pipe\\failoverd.output.%lu.%I64x",
 	                  GetCurrentProcessId(), (uint64_t)platform_now().ns);
 	*writer = INVALID_HANDLE_VALUE;
 	*reader = CreateNamedPipeW(

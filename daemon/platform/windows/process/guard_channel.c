@@ -244,7 +244,7 @@ bool keepers_open(struct keepers *keepers)
 		keepers_close(keepers);
 		return false;
 	}
-	(void)text_format(keepers->variable, KEEPERS_VARIABLE_UNITS, L"%ls=%I64x %I64x", VARIABLE,
+	(void)wide_format(keepers->variable, KEEPERS_VARIABLE_UNITS, L"%ls=%I64x %I64x", VARIABLE,
 	                  (unsigned long long)(uintptr_t)keepers->processes[0],
 	                  (unsigned long long)(uintptr_t)keepers->processes[1]);
 	return true;

@@ -197,9 +197,9 @@ static bool name_handles(const struct guard_host *host, const wchar_t *purpose)
 	wchar_t text[GUARD_VARIABLE_UNITS + 1];
 	int length = 0;
 	for (int i = 0; i < GUARD_HANDLES; i++)
-		length += text_format(text + length, (size_t)(GUARD_VARIABLE_UNITS + 1 - length),
+		length += wide_format(text + length, (size_t)(GUARD_VARIABLE_UNITS + 1 - length),
 		                      L"%I64x ", (unsigned long long)(uintptr_t)host->shared[i]);
-	(void)text_format(text + length, (size_t)(GUARD_VARIABLE_UNITS + 1 - length), L"%ls",
+	(void)wide_format(text + length, (size_t)(GUARD_VARIABLE_UNITS + 1 - length), L"%ls",
 	                  purpose);
 	if (host->manager == NULL) /* usually fails, as the variable is seldom set */
 		(void)SetEnvironmentVariableW(GUARD_MANAGED_NAME, NULL);

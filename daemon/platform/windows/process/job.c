@@ -149,7 +149,7 @@ static bool is_console(int64_t pid)
 	const bool is_known = QueryFullProcessImageNameW(process, 0, program, &size);
 	CloseHandle(process);
 	const UINT length = GetSystemDirectoryW(console, TEXT_PATH_UNITS);
-	(void)text_format(console + length, 16, L"\\conhost.exe");
+	(void)wide_format(console + length, 16, L"\\conhost.exe");
 	return is_known && _wcsicmp(program, console) == 0;
 }
 

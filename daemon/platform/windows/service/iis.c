@@ -77,7 +77,7 @@ static DWORD run(const char *const *words, struct answer *answer)
 	HANDLE from, to;
 	if (GetSystemDirectoryW(system, MAX_PATH) == 0 || !arguments_join(words, arguments.line))
 		return ERROR_INVALID_PARAMETER;
-	(void)text_format(arguments.program, TEXT_PATH_UNITS, L"%ls\\inetsrv\\appcmd.exe", system);
+	(void)wide_format(arguments.program, TEXT_PATH_UNITS, L"%ls\\inetsrv\\appcmd.exe", system);
 	if (!CreatePipe(&from, &to, &inherited, PIPE_BYTES))
 		return GetLastError();
 	const struct launch launch = {.program = arguments.program,

@@ -153,7 +153,7 @@ static bool remove_once(const wchar_t *directory, const wchar_t *pattern)
 	bool has_entry = false;
 	if (wcslen(directory) + MAX_PATH + 2 > TEXT_PATH_UNITS)
 		return true;
-	(void)text_format(path, TEXT_PATH_UNITS, L"%ls\\%ls", directory, pattern);
+	(void)wide_format(path, TEXT_PATH_UNITS, L"%ls\\%ls", directory, pattern);
 	HANDLE listing = FindFirstFileW(path, &entry);
 	if (listing == INVALID_HANDLE_VALUE)
 		return false;
@@ -161,7 +161,7 @@ static bool remove_once(const wchar_t *directory, const wchar_t *pattern)
 		const bool is_directory = (entry.dwFileAttributes & FILE_ATTRIBUTE_DIRECTORY) != 0;
 		if (wcscmp(entry.cFileName, L".") == 0 || wcscmp(entry.cFileName, L"..") == 0)
 			continue;
-		(void)text_format(path, TEXT_PATH_UNITS, L"%ls\\%ls", directory, entry.cFileName);
+		(void)wide_format(path, TEXT_PATH_UNITS, L"%ls\\%ls", directory, entry.cFileName);
 		if (is_directory && (entry.dwFileAttributes & FILE_ATTRIBUTE_REPARSE_POINT) == 0)
 			(void)remove_once(path, L"*");
 		(void)(is_directory ? RemoveDirectoryW(path) : DeleteFileW(path));

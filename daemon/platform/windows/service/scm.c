@@ -19,7 +19,7 @@ enum { NEEDS_BYTES = 4096, NEEDS_DEPTH_MAX = 16 };
 struct scm_key scm_key_of(const wchar_t *name)
 {
 	struct scm_key key;
-	(void)text_format(key.text, sizeof key.text / sizeof *key.text,
+	(void)wide_format(key.text, sizeof key.text / sizeof *key.text,
 	                  L"SYSTEM\\CurrentControlSet\\Services\\%ls", name);
 	return key;
 }
@@ -150,7 +150,7 @@ static DWORD append_page(struct scm_entry **all, DWORD *count,
 	*all = longer;
 	for (DWORD i = 0; i < listed; i++) {
 		struct scm_entry *entry = &longer[(*count)++];
-		(void)text_format(entry->name, SCM_NAME_UNITS, L"%ls", page[i].lpServiceName);
+		(void)wide_format(entry->name, SCM_NAME_UNITS, L"%ls", page[i].lpServiceName);
 		entry->pid = page[i].ServiceStatusProcess.dwProcessId;
 	}
 	return NO_ERROR;

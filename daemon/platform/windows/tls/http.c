@@ -322,13 +322,13 @@ static bool split_url(const char *text, struct target *target)
 	host += wcslen(L"://");
 	host[wcscspn(host, L"#")] = L'\0';
 	wchar_t *path = host + wcscspn(host, L"/?");
-	(void)text_format(target->path, URL_UNITS, L"/%ls", path + (*path == L'/'));
+	(void)wide_format(target->path, URL_UNITS, L"/%ls", path + (*path == L'/'));
 	*path = L'\0';
 	wchar_t *colon = wcschr(host + (*host == L'[' ? wcscspn(host, L"]") : 0), L':');
 	const unsigned long port = colon != NULL ? wcstoul(colon + 1, NULL, 10) : 0;
 	if (colon != NULL)
 		*colon = L'\0';
-	(void)text_format(target->host, HOST_BYTES, L"%ls", host);
+	(void)wide_format(target->host, HOST_BYTES, L"%ls", host);
 	target->is_secure = wcsncmp(url, L"https:", wcslen(L"https:")) == 0;
 	target->port = (INTERNET_PORT)port;
 	return port <= UINT16_MAX && wcslen(host) < HOST_BYTES;

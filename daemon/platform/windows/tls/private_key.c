@@ -313,7 +313,7 @@ static void name_key(const CERT_CONTEXT *certificate, const struct user *self,
 	(void)crypto_generichash_update(&state, certificate->pbCertEncoded,
 	                                certificate->cbCertEncoded);
 	(void)crypto_generichash_final(&state, (uint8_t *)digest, sizeof digest);
-	(void)text_format(name, KEY_NAME_UNITS, L"failoverd-%016I64x%016I64x", digest[0],
+	(void)wide_format(name, KEY_NAME_UNITS, L"failoverd-%016I64x%016I64x", digest[0],
 	                  digest[1]);
 }
 
