@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/text.h"
 #include "proto/base/count.h"
 
 /* The tolerance between members' times: clocks are compared to within half a round trip. */
@@ -16,11 +17,11 @@ enum { COMPARED_MS = 20 };
 
 [[gnu::format(__printf__, 2, 3)]] static void say(struct account *account, const char *format, ...)
 {
-	const size_t used = strlen(account->text);
+	struct text text = text_continue(account->text, sizeof account->text);
 	va_list arguments;
 
 	va_start(arguments, format);
-	(void)vsnprintf(account->text + used, sizeof account->text - used, format, arguments);
+	text_format_list(&text, format, arguments);
 	va_end(arguments);
 }
 

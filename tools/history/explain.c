@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/text.h"
 #include "tools/history/account.h"
 #include "tools/history/outage.h"
 
@@ -219,10 +220,10 @@ enum {
 __attribute__((format(__printf__, 2, 3))) static void describe(char sentence[WHY_SENTENCE_BYTES],
                                                                const char *format, ...)
 {
-	const size_t used = strlen(sentence);
+	struct text text = text_continue(sentence, WHY_SENTENCE_BYTES);
 	va_list arguments;
 	va_start(arguments, format);
-	(void)vsnprintf(sentence + used, WHY_SENTENCE_BYTES - used, format, arguments);
+	text_format_list(&text, format, arguments);
 	va_end(arguments);
 }
 
