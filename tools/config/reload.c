@@ -228,8 +228,6 @@ static enum exit_code open_and_replace(const struct options *options, struct sou
 	struct options read = *options;
 	struct host *host = nullptr;
 
-	if (refuses_old_daemon(options))
-		return EXIT_REFUSED;
 	/* Load the configuration here first: this program becomes the next daemon, so it must be
 	 * able to read the file. */
 	read.config = source.path;
@@ -250,6 +248,8 @@ static enum exit_code report_refusal(enum exit_code result)
 
 static enum exit_code reload_file(const struct options *options, unsigned objections)
 {
+	if (refuses_old_daemon(options))
+		return report_refusal(EXIT_REFUSED);
 	return report_refusal(open_and_replace(
 	    options, (struct source){.path = options->config, .objections = objections}));
 }
@@ -269,6 +269,8 @@ static enum exit_code reload_binary(const struct options *options)
 	struct versions versions;
 	struct error error;
 
+	if (refuses_old_daemon(options))
+		return EXIT_REFUSED;
 	if (versions_name(&versions, options->config, &error) == CODE_OK &&
 	    applied_find(options, &versions, &source.path, &error) == CODE_OK)
 		return open_and_replace(options, source);
