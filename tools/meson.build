@@ -55,7 +55,6 @@ tools_sources = import_sources + files(
   'client/settled.c',
   'client/transport.c',
   'client/turns.c',
-  'client/untyped.c',
   'commands.c',
   'config/accept.c',
   'config/applied.c',

@@ -16,6 +16,8 @@ test('keys', python, args: [files('keys.py'), keys, meson.project_source_root()]
 test('recipes', python, args: [files('recipes.py'), meson.project_source_root()], suite: 'tidy')
 test('status fields', python, args: [files('status_fields.py'), meson.project_source_root()],
   suite: 'tidy')
+test('typed', python, args: [files('typed.py'), meson.project_source_root(), cc.cmd_array()],
+  suite: 'tidy', timeout: 120)
 test('mutants', python, args: [files('../mutants/mutants.py'), '--check'], suite: 'tidy')
 if get_option('b_sanitize') == 'none' # which leaves out some tests and the man pages
   test('manuals', find_program('manuals.sh'), args: man_pages, suite: 'tidy')

@@ -209,7 +209,7 @@ def order(source):
 
 def preprocessor(source):
     """No conditions outside a system's directory, and no macros that take arguments but three."""
-    if not source.is_c or source.path == "tools/client/untyped.h":
+    if not source.is_c:
         return
     for number, line in enumerate(source.code, 1):
         if re.match(r"\s*#\s*(if|ifdef|ifndef|elif|else)\b", line):

@@ -441,25 +441,20 @@ enum exit_code client_fetch(const struct options *options, const struct control_
 	return client_failed(options->command->name, &error);
 }
 
-enum exit_code client_status_json(const struct options *options, cJSON **status)
+enum exit_code client_status(const struct options *options, struct status **status)
 {
 	const struct control_request request = {.action = "status"};
 	const struct instant until = wait_deadline(options->timeout);
-	enum exit_code result;
 
-	while ((result = client_fetch(options, &request, status)) == EXIT_DONE &&
-	       json_is(*status, "starting") && wait_again(until, ASK_AGAIN_MS))
-		cJSON_Delete(*status);
-	return result;
-}
+	for (;;) {
+		cJSON *document = nullptr;
+		const enum exit_code result = client_fetch(options, &request, &document);
 
-enum exit_code(client_status)(const struct options *options, struct status **status)
-{
-	cJSON *document = nullptr;
-	const enum exit_code result = client_status(options, &document);
-
-	*status = status_take(document);
-	return result;
+		*status = status_take(document);
+		if (!(*status)->starting || !wait_again(until, ASK_AGAIN_MS))
+			return result;
+		decode_free(*status);
+	}
 }
 
 /* Returns whether the guard has exited. Tests the guard's process, not its lock, because the guard

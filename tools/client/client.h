@@ -11,7 +11,6 @@
 #include "daemon/main/options.h"
 #include "proto/base/clock.h"
 #include "proto/base/error.h"
-#include "tools/client/untyped.h"
 #include "tools/status_types.h"
 
 struct client;
@@ -57,8 +56,7 @@ enum exit_code client_fetch(const struct options *options, const struct control_
                             cJSON **answer);
 /* Fetches the status; prints a message on failure. If the daemon has just started, waits until it
  * has heard the other members. Sets *status on failure too; free it with cleanup_status. */
-enum exit_code(client_status)(const struct options *options, struct status **status);
-#define client_read_status client_status
+enum exit_code client_status(const struct options *options, struct status **status);
 /* Waits, silently and for at most options->timeout, while the guard lives but no worker answers,
  * as in a reload. Returns whether a worker answers. */
 bool client_await_worker(const struct options *options);

@@ -39,12 +39,12 @@ void view_generation(const struct status_generation *generation, char out[VIEW_C
 		               is_forced ? ", forced" : "");
 }
 
-bool(view_is_passive)(const struct status_member *member)
+bool view_is_passive(const struct status_member *member)
 {
 	return member->witness.is_present;
 }
 
-const char *(view_missing)(const struct status_role *role)
+const char *view_missing(const struct status_role *role)
 {
 	FOR_EACH (resource, role->resources)
 		if (resource->critical && strcmp(resource->state, "up") != 0)
@@ -52,12 +52,12 @@ const char *(view_missing)(const struct status_role *role)
 	return nullptr;
 }
 
-const struct status_role_node *(view_node)(const struct status_role *role, const char *member)
+const struct status_role_node *view_node(const struct status_role *role, const char *member)
 {
 	return status_role_node_named(&role->nodes, member);
 }
 
-bool(view_in_maintenance)(const struct status_role *role)
+bool view_in_maintenance(const struct status_role *role)
 {
 	FOR_EACH (resource, role->resources)
 		if (resource->maintenance_ms.value > 0)
@@ -90,7 +90,7 @@ static bool is_before(const struct status_role *a, const struct status_role *b,
 }
 
 /* An insertion sort, because qsort is not stable. */
-void(role_order_apply)(struct status *status, enum role_order order)
+void role_order_apply(struct status *status, enum role_order order)
 {
 	struct status_role *roles = status->roles.at;
 
@@ -104,7 +104,7 @@ void(role_order_apply)(struct status *status, enum role_order order)
 	}
 }
 
-int(role_order_place)(const struct status *status, const char *name)
+int role_order_place(const struct status *status, const char *name)
 {
 	size_t place = 0;
 
@@ -125,13 +125,12 @@ void role_order_step(const struct status *status, char name[NAME_BYTES], int by)
 
 /* --- replicated data */
 
-const struct status_role_replication_copy *(copy_on)(const struct status_role *role,
-                                                     const char *node)
+const struct status_role_replication_copy *copy_on(const struct status_role *role, const char *node)
 {
 	return status_role_replication_copy_named(&role->replication.copies, node);
 }
 
-bool(copy_is_in_sync)(const struct status_role_replication_copy *copy)
+bool copy_is_in_sync(const struct status_role_replication_copy *copy)
 {
 	return copy->state == STATUS_ROLE_REPLICATION_COPY_STATE_PRIMARY ||
 	       copy->state == STATUS_ROLE_REPLICATION_COPY_STATE_IN_SYNC;

@@ -77,80 +77,50 @@ static enum code take_all(struct client *client, cJSON *found, struct error *err
 	return code;
 }
 
-static enum code collect(const char *run_dir, const struct control_request *ask, cJSON **found,
-                         struct error *error)
+enum code gather_request(const char *run_dir, const struct control_request *ask,
+                         struct gathered **found, struct error *error)
 {
 	struct client *client = NULL;
+	cJSON *document = cJSON_CreateObject();
 	enum code code = client_open(&client, run_dir, ask->limit, error);
 
-	*found = cJSON_CreateObject();
 	if (code == CODE_OK)
 		code = client_send(client, ask, error);
 	if (code == CODE_OK)
-		code = take_all(client, *found, error);
+		code = take_all(client, document, error);
 	client_close(client);
 	if (code != CODE_OK) {
-		cJSON_Delete(*found);
-		*found = NULL;
+		cJSON_Delete(document);
+		document = nullptr;
 	}
+	*found = gathered_take(document);
 	return code;
 }
 
-enum code gather_quietly_json(const char *run_dir, const struct gather_question *question,
-                              cJSON **found, struct error *error)
+enum code gather_quietly(const char *run_dir, const struct gather_question *question,
+                         struct gathered **found, struct error *error)
 {
 	const struct control_request ask = {.action = "ask",
 	                                    .document = question->document,
 	                                    .members = question->members,
 	                                    .limit = question->limit};
 
-	return collect(run_dir, &ask, found, error);
-}
-
-enum code gather_request(const char *run_dir, const struct control_request *ask,
-                         struct gathered **found, struct error *error)
-{
-	cJSON *document = nullptr;
-	const enum code code = collect(run_dir, ask, &document, error);
-
-	*found = gathered_take(document);
-	return code;
+	return gather_request(run_dir, &ask, found, error);
 }
 
 enum code gather_refresh(const char *run_dir, const char *members, struct span limit,
                          struct error *error)
 {
 	const struct gather_question question = {"check", "checked", members, limit};
-	cJSON *found = NULL;
+	[[gnu::cleanup(cleanup_gathered)]] struct gathered *found = nullptr;
 	const enum code code = gather_quietly(run_dir, &question, &found, error);
 
-	cJSON_Delete(found);
 	/* CODE_INVALID: the daemon has refused the request */
 	return code == CODE_INVALID ? CODE_OK : code;
 }
 
-enum exit_code gather_json(const struct options *options, const struct gather_question *question,
-                           cJSON **found)
-{
-	struct error error;
-
-	return gather_quietly(options->run_dir, question, found, &error) == CODE_OK
-	           ? EXIT_DONE
-	           : client_failed(question->action, &error);
-}
-
-enum code(gather_quietly)(const char *run_dir, const struct gather_question *question,
-                          struct gathered **found, struct error *error)
-{
-	cJSON *document = nullptr;
-	const enum code code = gather_quietly_json(run_dir, question, &document, error);
-
-	*found = gathered_take(document);
-	return code;
-}
-
-enum exit_code(gather)(const struct options *options, const struct gather_question *question,
-                       struct gathered **found)
+enum exit_code gather(const struct options *options, const struct gather_question *question,
+                      struct gathered **found)
 {
 	struct error error;
 

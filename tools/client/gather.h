@@ -6,7 +6,6 @@
 
 #include "daemon/main/options.h"
 #include "proto/base/clock.h"
-#include "tools/client/untyped.h"
 #include "tools/gathered_types.h"
 
 struct gather_question {
@@ -18,8 +17,8 @@ struct gather_question {
 
 /* Fetches a document from the members in parallel, like gather(), but returns a failure in *error
  * instead of printing it. */
-enum code(gather_quietly)(const char *run_dir, const struct gather_question *question,
-                          struct gathered **found, struct error *error);
+enum code gather_quietly(const char *run_dir, const struct gather_question *question,
+                         struct gathered **found, struct error *error);
 
 struct control_request;
 
@@ -37,5 +36,5 @@ enum code gather_refresh(const char *run_dir, const char *members, struct span l
  * commas; NULL means all). Blocks for at most the question's `limit`. Each member has either a
  * document or an error. On failure, prints a message on stderr. Sets *found on failure too; free it
  * with cleanup_gathered. */
-enum exit_code(gather)(const struct options *options, const struct gather_question *question,
-                       struct gathered **found);
+enum exit_code gather(const struct options *options, const struct gather_question *question,
+                      struct gathered **found);

@@ -26,7 +26,7 @@ static bool is_member_settled(const struct status_member *member, bool should_fo
 	return !should_follow_file || member->votes == member->votes_in_file;
 }
 
-bool(status_is_settled)(const struct status *status)
+bool status_is_settled(const struct status *status)
 {
 	const bool should_follow_file = do_files_agree(status);
 

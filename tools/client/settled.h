@@ -4,10 +4,9 @@
  */
 #pragma once
 
-#include "tools/client/untyped.h"
 #include "tools/status_types.h"
 
 /* Whether every wanted role is up, and each reachable member votes as the configuration says. The
  * cluster may be degraded for a reason that waiting does not remove, such as a member that is off.
  */
-bool(status_is_settled)(const struct status *status);
+bool status_is_settled(const struct status *status);

@@ -18,7 +18,7 @@ static unsigned roles_of(const struct status *status, const char *member)
 	return count;
 }
 
-bool(turns_is_up)(const struct status_member *member)
+bool turns_is_up(const struct status_member *member)
 {
 	return member->state == STATUS_MEMBER_STATE_UP || member->state == STATUS_MEMBER_STATE_SELF;
 }
@@ -32,7 +32,7 @@ static void insert(struct turns *turns, const struct member_turn *turn)
 	turns->items[at] = *turn;
 }
 
-void(turns_add)(struct turns *turns, const struct status *status, const char *name, bool is_node)
+void turns_add(struct turns *turns, const struct status *status, const char *name, bool is_node)
 {
 	const struct status_member *member = status_member_named(&status->members, name);
 	struct member_turn turn = {
@@ -79,8 +79,8 @@ bool turns_is_listed(const char *list, const char *name)
 	return false;
 }
 
-bool(turns_leave_out)(struct turns *turns, const struct status *status, const char *caller,
-                      const char *list)
+bool turns_leave_out(struct turns *turns, const struct status *status, const char *caller,
+                     const char *list)
 {
 	unsigned found = 0, listed = list == NULL ? 0 : 1;
 

@@ -55,10 +55,23 @@ START_TEST(the_word_of_a_later_release_can_still_be_shown)
 }
 END_TEST
 
+START_TEST(a_member_leads_to_its_value_in_the_document)
+{
+	cJSON *json = cJSON_Parse("{\"generation\":{\"change\":{\"accepted\":2}}}");
+
+	ck_assert(
+	    decode_source(&status_type, json, offsetof(struct status, generation.change.accepted))
+		->valuedouble == 2);
+	ck_assert_ptr_null(decode_source(&status_type, json, offsetof(struct status, quorum.seen)));
+	cJSON_Delete(json);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    each_kind_of_value_is_read,
+	    a_member_leads_to_its_value_in_the_document,
 	    what_is_missing_or_of_the_wrong_type_is_absent,
 	    the_word_of_a_later_release_can_still_be_shown,
 	};

@@ -3,9 +3,11 @@
 
 import getpass
 import json
+import socket
 
 import pytest
 
+from lab import schemas
 from lab.loopback import DEGRADED, DONE, NOT_RUNNING, REFUSED, UNHEALTHY, USAGE, until
 
 
@@ -61,6 +63,23 @@ def test_forecasts(cluster):
     cluster.beta.end()
     until(lambda: w1.ask("quorum").returncode == DEGRADED, "beta is missed")
     assert not result(w1, "quorum", DEGRADED)["members"][0]["may_fail"]
+
+
+@pytest.mark.ci
+def test_the_documents_that_the_commands_decode_follow_their_schemas(cluster):
+    alpha = cluster.start().owned("alpha").all_ready().alpha
+    host = alpha.command("check", "--json", *alpha.options())
+    schemas.validate(json.loads(host.stdout), "tools/check/host_check")
+    with socket.socket(socket.AF_UNIX) as control:
+        control.connect(str(alpha.places["run-dir"] / "control.sock"))
+        control.sendall(b'{"verb":"what-if","members":"alpha"}\n')
+        schemas.validate(json.loads(control.makefile().readline()), "daemon/control/what_if")
+    cluster.w1.end()
+    found = json.loads(alpha.ask("check", "--all", "--json").stdout)
+    assert [member["ok"] for member in found["members"]] == [True, True, False]
+    schemas.validate(found, "tools/check/cluster_check")
+    del found["problems"], found["warnings"]
+    schemas.validate(found, "tools/client/gathered")
 
 
 @pytest.mark.ci

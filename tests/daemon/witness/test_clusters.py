@@ -11,7 +11,7 @@ import time
 
 import pytest
 
-from lab import paths
+from lab import paths, schemas
 from lab.capture import PAGE_BYTES, envelope_head
 from lab.loopback import DEGRADED, DONE, REFUSED, UNHEALTHY, Cluster, Member, free_port, until
 
@@ -113,6 +113,11 @@ def test_two_clusters_get_the_votes_of_one_process(witness, pair):
     assert lines[0] == "witness of 2 clusters: 0 unhealthy, 1 degraded"
     assert re.match(rf"red +degraded +{owners[red]} is unreachable", lines[1]), lines
     assert witness.ask("status", "--cluster-name", "green").returncode == REFUSED
+    for words in [], ["--cluster-name", "red"]:
+        document = json.loads(witness.ask("status", "--json", *words).stdout)
+        schemas.validate(document, "daemon/witness/witnessed")
+    detail = witness.ask("status", "--cluster-name", "blue").stdout
+    assert f"up, owner {owners[blue]}, vote of this witness: {owners[blue]}" in detail
 
 
 def test_at_rest_the_witness_and_its_nodes_only_renew(witness, pair):
