@@ -77,7 +77,6 @@ running_sources = files(
   'main/run.c',
   'notify/notice.c',
   'notify/notifier.c',
-  'peers/activities.c',
   'peers/bulletin.c',
   'peers/mtu_prober.c',
   'peers/remote.c',

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "proto/progress/activity.h"
 #include "proto/wire/wire.h"
 
 constexpr struct span REPEAT = {1'000'000'000};
@@ -45,6 +46,8 @@ static struct topic topic_of(const struct posting *posting)
 	case POSTING_RESOURCE:
 		return (struct topic){POSTING_RESOURCE, posting->as.resource.role,
 		                      posting->as.resource.resource};
+	case POSTING_ACTIVITY:
+		return (struct topic){POSTING_ACTIVITY, posting->as.activity.role, 0};
 	case POSTING_HOST:
 		break;
 	}
@@ -68,7 +71,18 @@ static bool is_same_resource(const struct resource_report *a, const struct resou
 	       strcmp(a->detail, b->detail) == 0 && strcmp(a->reason, b->reason) == 0;
 }
 
-/* Compares two postings on one topic. Time that has passed is not a change. */
+/* A new failure shows in that the last one is less long ago. */
+static bool is_same_activity(const struct activity_report *a, const struct activity_report *later)
+{
+	return a->state == later->state && a->is_busy == later->is_busy &&
+	       a->has_left_down == later->has_left_down &&
+	       a->failed_ago_ms <= later->failed_ago_ms && a->broke_ago_ms <= later->broke_ago_ms &&
+	       strcmp(a->cause.resource, later->cause.resource) == 0 &&
+	       strcmp(a->cause.detail, later->cause.detail) == 0;
+}
+
+/* Compares two postings on one topic, of which `b` is the later. Time that has passed is not a
+ * change. */
 static bool is_same(const struct posting *a, const struct posting *b)
 {
 	switch (a->kind) {
@@ -78,6 +92,8 @@ static bool is_same(const struct posting *a, const struct posting *b)
 		return is_same_condition(&a->as.condition.condition, &b->as.condition.condition);
 	case POSTING_RESOURCE:
 		return is_same_resource(&a->as.resource, &b->as.resource);
+	case POSTING_ACTIVITY:
+		return is_same_activity(&a->as.activity, &b->as.activity);
 	case POSTING_HOST:
 		break;
 	}
@@ -93,6 +109,8 @@ static size_t bytes_of(const struct posting *posting)
 		return wire_condition_bytes(&posting->as.condition);
 	case POSTING_RESOURCE:
 		return wire_resource_bytes(&posting->as.resource);
+	case POSTING_ACTIVITY:
+		return wire_activity_bytes(&posting->as.activity);
 	case POSTING_HOST:
 		break;
 	}
@@ -118,6 +136,9 @@ static struct place place_of(const struct heartbeat *page, enum posting_kind kin
 	case POSTING_RESOURCE:
 		return (struct place){page->resource_count, RESOURCES_PER_PAGE, page->resources,
 		                      sizeof *page->resources};
+	case POSTING_ACTIVITY:
+		return (struct place){page->activity_count, ACTIVITIES_PER_PAGE, page->activities,
+		                      sizeof *page->activities};
 	case POSTING_HOST:
 		break;
 	}
@@ -135,6 +156,9 @@ static void append(struct heartbeat *page, const struct posting *posting)
 		break;
 	case POSTING_RESOURCE:
 		page->resources[page->resource_count++] = posting->as.resource;
+		break;
+	case POSTING_ACTIVITY:
+		page->activities[page->activity_count++] = posting->as.activity;
 		break;
 	case POSTING_HOST:
 		page->host = posting->as.host;
@@ -337,6 +361,12 @@ static struct span interval_of(const struct bulletin_entry *entry, bool is_cut)
 {
 	if (entry->topic.kind == POSTING_HOST)
 		return (struct span){};
+	/* The report of the role says "up" in each heartbeat, so each must say if it is not. */
+	if (entry->topic.kind == POSTING_ACTIVITY)
+		return activity_is_down(entry->last.posting.as.activity.state,
+		                        entry->last.posting.as.activity.has_left_down)
+		           ? span_us(1)
+		           : REPEAT;
 	const bool is_problem =
 	    urgency_of(entry->topic) == URGENCY_MEMBER && entry->topic.subject == CONDITION_PROBLEM;
 
@@ -380,12 +410,14 @@ static void drop_expired(struct bulletin_list *list, struct instant now)
 	list->count = kept;
 }
 
-/* A new worker does not know the conditions of the previous one, so it could not end them. Its
- * other postings take a moment to make, and the earlier ones stand until then. */
+/* A new worker does not know the conditions of the previous one, so it could not end them, and it
+ * has its own activities. Its other postings take a moment to make, and the earlier ones stand
+ * until then. */
 static void end_conditions(struct bulletin_list *list)
 {
 	for (uint16_t i = 0; i < list->count; i++)
-		if (list->entries[i].topic.kind == POSTING_CONDITION)
+		if (list->entries[i].topic.kind == POSTING_CONDITION ||
+		    list->entries[i].topic.kind == POSTING_ACTIVITY)
 			list->entries[i].heard.until = INSTANT_PAST;
 }
 

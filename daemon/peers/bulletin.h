@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Exchanges what members post about themselves in the spare room of heartbeat pages: their host,
- * matches, conditions and resources. No vote depends on a posting, so a full page only delays it.
+ * matches, conditions, resources and activities. No vote depends on a posting, so a full page only
+ * delays it.
  *
  * A part of the daemon posts what is true now, as often as it likes. The bulletin sends a posting
  * when it has changed, and repeats it once a second for as long as it is posted, which makes up for
@@ -13,8 +14,14 @@
 
 #include "proto/wire/heartbeat.h"
 
-enum posting_kind { POSTING_HOST, POSTING_MATCH, POSTING_CONDITION, POSTING_RESOURCE };
-constexpr unsigned POSTING_KINDS = POSTING_RESOURCE + 1;
+enum posting_kind {
+	POSTING_HOST,
+	POSTING_MATCH,
+	POSTING_CONDITION,
+	POSTING_RESOURCE,
+	POSTING_ACTIVITY
+};
+constexpr unsigned POSTING_KINDS = POSTING_ACTIVITY + 1;
 
 struct posting {
 	enum posting_kind kind;
@@ -23,13 +30,14 @@ struct posting {
 		struct match_report match;
 		struct condition_report condition;
 		struct resource_report resource;
+		struct activity_report activity;
 	} as;
 };
 
 /* What a posting is about. A later posting with the same topic replaces it. */
 struct topic {
 	enum posting_kind kind;
-	uint64_t role;    /* the id of the role of a condition or resource; else 0 */
+	uint64_t role;    /* the id of the role of a condition, resource or activity; else 0 */
 	uint64_t subject; /* the id of a match or resource, or the code of a condition; else 0 */
 };
 

@@ -9,12 +9,10 @@
 
 #include "config/text.h"
 #include "daemon/base/json.h"
-#include "daemon/peers/activities.h"
 #include "daemon/status/sections.h"
 #include "daemon/status/status.h"
 #include "proto/state/peers.h"
 
-constexpr int64_t OBSERVE_MS = 200;
 constexpr size_t SENTENCE_BYTES = 512;
 
 static void observe_role(struct own_activity *own, const struct status_sources *from, uint8_t r,
@@ -53,12 +51,55 @@ void progress_observe(struct activities *activities, const struct status_sources
 {
 	const struct setup *setup = &from->config->setup;
 
-	if (instant_before(now, activities->observe_at))
-		return;
-	activities->observe_at = instant_plus(now, span_ms(OBSERVE_MS));
 	for (uint8_t r = 0; r < setup->role_count; r++)
 		if (setup_role_lists(&setup->roles[r], setup->self))
-			observe_role(&activities->roles[r].own, from, r, now);
+			observe_role(&activities->roles[r], from, r, now);
+}
+
+/* Observing takes time, so it is done only now and then. But a role must not pass for up after it
+ * has lost a resource, nor the other way round. */
+static struct activity own_activity(struct own_activity *own, const struct status_sources *from,
+                                    uint8_t role, struct instant now)
+{
+	if (own->now.is_known && from->member->roles[role].phase == PHASE_UP &&
+	    (runner_missing(from->runner, role) != nullptr) !=
+	        activity_is_down(own->now.state, own->now.has_left_down))
+		observe_role(own, from, role, now);
+	return activity_of_self(own, from->member, role, now);
+}
+
+void progress_post(struct activities *activities, const struct status_sources *from,
+                   struct bulletin *bulletin, struct instant now)
+{
+	const struct setup *setup = &from->config->setup;
+
+	for (uint8_t r = 0; r < setup->role_count; r++) {
+		if (!activities->roles[r].now.is_known)
+			continue;
+		const struct activity activity = own_activity(&activities->roles[r], from, r, now);
+		const struct posting posting = {
+		    POSTING_ACTIVITY,
+		    .as.activity = activity_to_report(&activity, setup->roles[r].id, now)};
+
+		bulletin_post(bulletin, &posting, now);
+	}
+}
+
+static struct activity find_activity(const struct status_sources *from, uint8_t role, uint8_t node,
+                                     struct instant now)
+{
+	const struct setup *setup = &from->config->setup;
+
+	if (node == setup->self) {
+		struct own_activity own = from->activities->roles[role];
+
+		return own_activity(&own, from, role, now);
+	}
+	const struct posting_heard *heard = bulletin_find(
+	    from->bulletin, node, (struct topic){POSTING_ACTIVITY, setup->roles[role].id, 0}, now);
+
+	return heard != nullptr ? activity_from_report(&heard->posting.as.activity, heard->at)
+	                        : (struct activity){};
 }
 
 struct goal_progress progress_judge(const struct status_sources *from, struct goal *goal,
@@ -69,8 +110,7 @@ struct goal_progress progress_judge(const struct status_sources *from, struct go
 	struct goal_facts facts = {};
 
 	for (uint8_t node = 0; role < setup->role_count && node < setup->member_count; node++) {
-		facts.activities[node] =
-		    activities_find(from->activities, from->member, role, node, now);
+		facts.activities[node] = find_activity(from, role, node, now);
 		if (goal->kind == GOAL_IN_SYNC && status_rebuild_has_failed(from, role, node, now))
 			facts.failed_rebuilds |= member_bit(node);
 	}

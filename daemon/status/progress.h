@@ -9,12 +9,20 @@
 
 #include "proto/progress/progress.h"
 
-struct activities;
+struct bulletin;
 struct status_sources;
 
-/* Updates this node's activities from its resources, at most a few times a second. */
+/* This node's activities, indexed like the roles of the setup. It begins as all zero. */
+struct activities {
+	struct own_activity roles[ROLES_MAX];
+};
+
+/* Updates this node's activities from its resources. */
 void progress_observe(struct activities *activities, const struct status_sources *from,
                       struct instant now);
+/* Posts this node's activities for the heartbeat that is being made. */
+void progress_post(struct activities *activities, const struct status_sources *from,
+                   struct bulletin *bulletin, struct instant now);
 struct goal_progress progress_judge(const struct status_sources *from, struct goal *goal,
                                     struct instant now);
 /* Adds the object "progress". `name` is that of the goal's role, which the setup may lack. */

@@ -354,11 +354,14 @@ static void add_reports(struct daemon *daemon, bool is_first, struct instant now
 	                      (struct resource_source){recheck, find_stray, daemon},
 	                      &daemon->leases, now);
 	if (is_first) {
+		const struct dispatcher_hooks *hooks = &daemon->dispatcher.settings.hooks;
+		const struct status_sources sources = hooks->sources(hooks->context);
+
+		progress_post(&daemon->activities, &sources, &daemon->bulletin, now);
 		matcher_post(daemon->matcher, now);
 		conditions_post(daemon, now);
 	}
 	bulletin_fill_page(&daemon->bulletin, &daemon->page, now);
-	activities_fill_page(&daemon->activities, &daemon->member, &daemon->page, now);
 }
 
 /* Evaluates the status for the other members. This takes as long as a status request, so it is

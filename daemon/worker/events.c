@@ -116,7 +116,8 @@ void events_step(struct daemon *daemon, struct event event)
 	daemon->stepping = false;
 	followers_after_step(&daemon->dispatcher.followers,
 	                     is_closing(daemon) ? NULL : daemon->runner);
-	waiters_after_step(&daemon->dispatcher.waiters);
+	if (!is_closing(daemon))
+		waiters_after_step(&daemon->dispatcher.waiters);
 }
 
 /* --- the renewer */
@@ -175,7 +176,6 @@ static void hear_page(struct daemon *daemon, const struct message *message)
 	if ((bulletin_hear(&daemon->bulletin, &daemon->page, sender, now) >> POSTING_MATCH & 1) !=
 	    0)
 		matcher_wake(daemon->matcher);
-	activities_hear(&daemon->activities, &daemon->member, &daemon->page, sender, now);
 	recorder_hear(daemon->recorder, message->body.bytes, message->body.length);
 	events_step(daemon, event);
 	journal_heartbeat(daemon->journal, &daemon->member, sender, roles_up, interrupted);
@@ -575,7 +575,7 @@ static void failed(void *context, uint8_t role, uint64_t epoch, const char *why)
 	struct daemon *daemon = context;
 
 	(void)snprintf(daemon->roles[role].failure, HOST_ROLE_WHY_BYTES, "%s", why);
-	activity_explain_failure(&daemon->activities.roles[role].own, why);
+	activity_explain_failure(&daemon->activities.roles[role], why);
 	log_write(daemon->log, LEVEL_ERROR, "%s: cannot run here: %s",
 	          daemon->config.setup.roles[role].name, why);
 	refresh_maintenance(daemon, role);

@@ -30,7 +30,7 @@
  *   │  ├─ hosts                wall clocks and versions of the members
  *   │  ├─ yield_record         the roles that the previous worker left to other nodes
  *   │  ├─ bulletin             what members post about themselves beside their votes
- *   │  ├─ activities           how far each node has come with each role
+ *   │  ├─ activities           how far this node has come with each role
  *   │  ├─ mtu_prober           whether the networks carry long datagrams
  *   │  ├─ copies               of replicated data
  *   │  ├─ runner               the resources
@@ -71,7 +71,6 @@
 #include "daemon/journal/recorder/recorder.h"
 #include "daemon/notify/notifier.h"
 #include "daemon/notify/states.h"
-#include "daemon/peers/activities.h"
 #include "daemon/peers/bulletin.h"
 #include "daemon/peers/mtu_prober.h"
 #include "daemon/peers/remote.h"
@@ -94,6 +93,7 @@
 #include "daemon/state/store.h"
 #include "daemon/state/suspension.h"
 #include "daemon/status/first_finding.h"
+#include "daemon/status/progress.h"
 #include "daemon/vote_store/passive.h"
 #include "daemon/worker/realtime.h"
 #include "daemon/worker/refused_log.h"

@@ -49,6 +49,12 @@ struct own_activity {
 	struct activity_cause failure; /* the cause of the last failure */
 };
 
+/* Returns whether a critical resource is missing from a role that its node holds. */
+static inline bool activity_is_down(enum activity_state state, bool has_left_down)
+{
+	return state == ACTIVITY_INTERRUPTED || has_left_down;
+}
+
 /* Updates the record from the role's critical resources, which must come in the same order each
  * time. The first call has to precede any new failure: it takes what it finds as inherited. */
 void activity_observe(struct own_activity *own, const struct member *m, uint8_t role,

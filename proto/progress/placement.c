@@ -31,7 +31,7 @@ static struct goal_progress judge_service(const struct judge *judge)
 	if (activity->has_left_down && judge->view.in_maintenance)
 		return judge_quote(judge, failure_state(judge), REASON_FAILED, owner);
 	if (progress.state == PROGRESS_DONE &&
-	    (activity->has_left_down || activity->state == ACTIVITY_INTERRUPTED))
+	    activity_is_down(activity->state, activity->has_left_down))
 		return judge_quote(judge, PROGRESS_PENDING, REASON_RESOURCE, owner);
 	return progress;
 }

@@ -31,6 +31,14 @@ static void put_activity(struct writer *writer, const struct activity_report *re
 	wire_put_text(writer, report->cause.detail, sizeof report->cause.detail);
 }
 
+size_t wire_activity_bytes(const struct activity_report *report)
+{
+	struct writer writer = {};
+
+	put_activity(&writer, report);
+	return 1 + writer.used;
+}
+
 void wire_put_activities(struct writer *writer, const struct heartbeat *page)
 {
 	assert(page->activity_count <= ACTIVITIES_PER_PAGE);
