@@ -13,19 +13,59 @@
 #include "daemon/main/commands.h"
 #include "tools/web/command.h"
 
-/* Each of these commands is defined in its own file. */
-extern const struct subcommand command_status, command_why, command_history, command_move,
-    command_start, command_stop, command_restart, command_clear, command_am_i, command_standby,
-    command_maintenance, command_roll, command_rehearse, command_check, command_quorum,
-    command_what_if, command_init, command_invite, command_join, command_keygen, command_key_rotate,
-    command_witness_init, command_config_diff, command_config_push, command_config_rollback,
-    command_config_polkit, command_config_receive, command_config_switch, command_config_discard,
-    command_config_keep, command_force_quorum, command_service_install, command_service_uninstall,
-    command_service_start, command_service_stop, command_service_fix, command_reserve_ports,
-    command_directory, command_seed, command_rebuild, command_reload_for_signal,
-    command_import_keepalived, command_import_wsfc, command_bundle, command_replay,
-    command_check_driver, command_config_add_role, command_config_accept, command_role_step,
-    command_key_show, command_reserve_units;
+/* Each command is declared with the file that defines it. meson.build compiles the files that are
+ * named here. */
+extern const struct subcommand command_check;             /* "check/command.c" */
+extern const struct subcommand command_check_driver;      /* "check_driver/course.c" */
+extern const struct subcommand command_reserve_units;     /* "client/reserve_units.c" */
+extern const struct subcommand command_config_accept;     /* "config/accept.c" */
+extern const struct subcommand command_config_keep;       /* "config/applied.c" */
+extern const struct subcommand command_config_diff;       /* "config/diff.c" */
+extern const struct subcommand command_config_receive;    /* "config/member.c" */
+extern const struct subcommand command_config_switch;     /* "config/member.c" */
+extern const struct subcommand command_config_discard;    /* "config/member.c" */
+extern const struct subcommand command_config_push;       /* "config/push.c" */
+extern const struct subcommand command_config_rollback;   /* "config/push.c" */
+extern const struct subcommand command_reload_for_signal; /* "config/reload.c" */
+extern const struct subcommand command_config_add_role;   /* "config/role/add.c" */
+extern const struct subcommand command_role_step;         /* "config/role/node.c" */
+extern const struct subcommand command_bundle;            /* "history/bundle.c" */
+extern const struct subcommand command_history;           /* "history/history.c" */
+extern const struct subcommand command_why;               /* "history/why.c" */
+extern const struct subcommand command_import_keepalived; /* "import/command.c" */
+extern const struct subcommand command_import_wsfc;       /* "import/command.c" */
+extern const struct subcommand command_clear;             /* "operate/clear.c" */
+extern const struct subcommand command_force_quorum;      /* "operate/force_quorum.c" */
+extern const struct subcommand command_maintenance;       /* "operate/maintenance.c" */
+extern const struct subcommand command_move;              /* "operate/move.c" */
+extern const struct subcommand command_rebuild;           /* "operate/rebuild.c" */
+extern const struct subcommand command_rehearse;          /* "operate/rehearse.c" */
+extern const struct subcommand command_restart;           /* "operate/restart.c" */
+extern const struct subcommand command_roll;              /* "operate/roll.c" */
+extern const struct subcommand command_seed;              /* "operate/seed.c" */
+extern const struct subcommand command_start;             /* "operate/start_stop.c" */
+extern const struct subcommand command_stop;              /* "operate/start_stop.c" */
+extern const struct subcommand command_replay;            /* "replay/command.c" */
+extern const struct subcommand command_init;              /* "setup/init.c" */
+extern const struct subcommand command_invite;            /* "setup/invite.c" */
+extern const struct subcommand command_join;              /* "setup/join.c" */
+extern const struct subcommand command_key_rotate;        /* "setup/key_rotate.c" */
+extern const struct subcommand command_key_show;          /* "setup/key_show.c" */
+extern const struct subcommand command_keygen;            /* "setup/keygen.c" */
+extern const struct subcommand command_config_polkit;     /* "setup/polkit.c" */
+extern const struct subcommand command_reserve_ports;     /* "setup/reserve_ports.c" */
+extern const struct subcommand command_service_install;   /* "setup/service.c" */
+extern const struct subcommand command_service_uninstall; /* "setup/service.c" */
+extern const struct subcommand command_service_start;     /* "setup/service.c" */
+extern const struct subcommand command_service_stop;      /* "setup/service.c" */
+extern const struct subcommand command_service_fix;       /* "setup/service.c" */
+extern const struct subcommand command_directory;         /* "setup/service.c" */
+extern const struct subcommand command_witness_init;      /* "setup/witness_init.c" */
+extern const struct subcommand command_am_i;              /* "status/am_i.c" */
+extern const struct subcommand command_quorum;            /* "status/quorum.c" */
+extern const struct subcommand command_what_if;           /* "status/quorum.c" */
+extern const struct subcommand command_standby;           /* "status/standby.c" */
+extern const struct subcommand command_status;            /* "status/status.c" */
 
 enum { NAME_WIDTH = 14, CONFIG_BYTES_MAX = 256 * 1024 };
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One table of fields drives both the parser and the formatter.
+ * Parses, formats and describes a request by the table of its fields.
  */
 #include "daemon/base/control_request.h"
 
@@ -10,81 +10,55 @@
 #include <string.h>
 
 #include "config/text.h"
+#include "proto/base/count.h"
 
 enum { TIMEOUT_DEFAULT_MS = 30000, TIMEOUT_MAX_MS = 24 * 3600 * 1000 };
 
-enum field_type { FIELD_TEXT, FIELD_PROSE, FIELD_FLAG, FIELD_SPAN, FIELD_NUMBER };
+enum { FIELDS = COUNT_OF(request_fields) };
 
-static const char NAME[] = "a name of at most 31 characters", FLAG[] = "true or false",
-		  NUMBER[] = "a number from 0 to 4294967295";
+static const char *expected_of(const struct request_field *field)
+{
+	static const char *const by_type[] = {
+	    [OPERAND_TEXT] = "a name of at most 31 characters",
+	    [OPERAND_FLAG] = "true or false",
+	    [OPERAND_SPAN] = "a number of milliseconds from 1 to 86400000",
+	    [OPERAND_NUMBER] = "a number from 0 to 4294967295",
+	};
 
-static const struct field {
-	const char *key;
-	enum field_type type; /* prose is text from which control characters are removed */
-	size_t offset, bytes;
-	const char *expected;
-} fields[] = {
-    {"verb", FIELD_TEXT, offsetof(struct control_request, action), REQUEST_ACTION_BYTES,
-     "a word of at most 15 characters"},
-    {"role", FIELD_TEXT, offsetof(struct control_request, role), NAME_BYTES, NAME},
-    {"node", FIELD_TEXT, offsetof(struct control_request, node), NAME_BYTES, NAME},
-    {"timeout_ms", FIELD_SPAN, offsetof(struct control_request, limit), 0,
-     "a number of milliseconds from 1 to 86400000"},
-    {"reason", FIELD_PROSE, offsetof(struct control_request, reason), REQUEST_REASON_BYTES,
-     "a text of at most 127 bytes"},
-    {"members", FIELD_TEXT, offsetof(struct control_request, members), REQUEST_MEMBERS_BYTES,
-     "names separated by commas, at most 511 characters"},
-    {"reload", FIELD_FLAG, offsetof(struct control_request, reloads), 0, FLAG},
-    {"document", FIELD_TEXT, offsetof(struct control_request, document), NAME_BYTES, NAME},
-    {"before", FIELD_NUMBER, offsetof(struct control_request, before), 0,
-     "the number of a line of the journal"},
-    {"end", FIELD_FLAG, offsetof(struct control_request, ends), 0, FLAG},
-    {"others_are_off", FIELD_FLAG, offsetof(struct control_request, others_are_off), 0, FLAG},
-    {"keep_roles", FIELD_FLAG, offsetof(struct control_request, keeps_roles), 0, FLAG},
-    {"returns", FIELD_FLAG, offsetof(struct control_request, returns), 0, FLAG},
-    {"vacates", FIELD_FLAG, offsetof(struct control_request, vacates), 0, FLAG},
-    {"dry_run", FIELD_FLAG, offsetof(struct control_request, is_dry_run), 0, FLAG},
-    {"cluster", FIELD_TEXT, offsetof(struct control_request, cluster), NAME_BYTES, NAME},
-    {"wait", FIELD_FLAG, offsetof(struct control_request, waits), 0, FLAG},
-    {"goal", FIELD_TEXT, offsetof(struct control_request, goal), NAME_BYTES, NAME},
-    {"definition", FIELD_NUMBER, offsetof(struct control_request, definition), 0, NUMBER},
-    {"ago_ms", FIELD_NUMBER, offsetof(struct control_request, ago_ms), 0, NUMBER},
-    {"settle", FIELD_FLAG, offsetof(struct control_request, must_settle), 0, FLAG},
-    {"outlast", FIELD_FLAG, offsetof(struct control_request, outlasts_failures), 0, FLAG},
-};
-enum { FIELDS = sizeof fields / sizeof fields[0] };
+	return field->expected != nullptr ? field->expected : by_type[field->type];
+}
 
-static bool is_valid(const struct field *field, const cJSON *item)
+static bool is_valid(const struct request_field *field, const cJSON *item)
 {
 	const char *text = cJSON_GetStringValue(item);
 
-	if (field->type == FIELD_FLAG)
+	if (field->type == OPERAND_FLAG)
 		return cJSON_IsBool(item);
-	if (field->type == FIELD_NUMBER)
+	if (field->type == OPERAND_NUMBER)
 		return cJSON_IsNumber(item) && item->valuedouble >= 0 &&
 		       item->valuedouble <= UINT32_MAX;
-	if (field->type == FIELD_SPAN)
+	if (field->type == OPERAND_SPAN)
 		return cJSON_IsNumber(item) && item->valuedouble >= 1 &&
 		       item->valuedouble <= TIMEOUT_MAX_MS;
 	return text != NULL && text[0] != '\0' && strlen(text) < field->bytes;
 }
 
-/* Sets items[i] to the value of fields[i]. If a key is repeated, its last value counts. */
+/* Sets items[i] to the value of request_fields[i]. If a key is repeated, its last value counts. */
 static enum code check_items(const cJSON *json, const cJSON *items[FIELDS], struct error *error)
 {
 	for (const cJSON *item = json->child; item != NULL; item = item->next) {
 		size_t i = 0;
 
-		while (i < FIELDS && strcmp(fields[i].key, item->string) != 0)
+		while (i < FIELDS && strcmp(request_fields[i].key, item->string) != 0)
 			i++;
 		if (i == FIELDS)
 			return error_set(error, CODE_INVALID,
 			                 "\"%.32s\" is unknown; expected verb, role, node or "
 			                 "another key of a request",
 			                 item->string);
-		if (!is_valid(&fields[i], item))
-			return error_set(error, CODE_INVALID, "\"%s\": expected %s", fields[i].key,
-			                 fields[i].expected);
+		if (!is_valid(&request_fields[i], item))
+			return error_set(error, CODE_INVALID, "\"%s\": expected %s",
+			                 request_fields[i].key, expected_of(&request_fields[i]));
 		items[i] = item;
 	}
 	return items[0] != NULL
@@ -98,24 +72,24 @@ static void store_items(const cJSON *const items[FIELDS], struct control_request
 	size_t used = 0;
 
 	for (size_t i = 0; i < FIELDS; i++) {
-		void *to = (char *)request + fields[i].offset;
+		void *to = (char *)request + request_fields[i].offset;
 		const cJSON *item = items[i];
 
-		if (fields[i].type == FIELD_FLAG) {
+		if (request_fields[i].type == OPERAND_FLAG) {
 			*(bool *)to = cJSON_IsTrue(item);
-		} else if (fields[i].type == FIELD_NUMBER) {
+		} else if (request_fields[i].type == OPERAND_NUMBER) {
 			*(uint32_t *)to = item != nullptr ? (uint32_t)item->valuedouble : 0;
-		} else if (fields[i].type == FIELD_SPAN) {
+		} else if (request_fields[i].type == OPERAND_SPAN) {
 			*(struct span *)to =
 			    span_ms(item != NULL ? (int64_t)item->valuedouble : TIMEOUT_DEFAULT_MS);
 		} else {
 			const char *text = item != NULL ? item->valuestring : "";
 			char *copy = request->storage + used;
 
-			used += fields[i].bytes;
+			used += request_fields[i].bytes;
 			assert(used <= sizeof request->storage);
 			memcpy(copy, text, strlen(text) + 1);
-			if (fields[i].type == FIELD_PROSE)
+			if (request_fields[i].type == OPERAND_PROSE)
 				plain_make(copy);
 			*(const char **)to = copy;
 		}
@@ -159,23 +133,23 @@ char *request_format(const struct control_request *request)
 	cJSON *json = cJSON_CreateObject();
 
 	for (size_t i = 0; i < FIELDS; i++) {
-		const void *from = (const char *)request + fields[i].offset;
+		const void *from = (const char *)request + request_fields[i].offset;
 
-		if (fields[i].type == FIELD_FLAG) {
+		if (request_fields[i].type == OPERAND_FLAG) {
 			if (*(const bool *)from)
-				(void)cJSON_AddTrueToObject(json, fields[i].key);
-		} else if (fields[i].type == FIELD_NUMBER) {
+				(void)cJSON_AddTrueToObject(json, request_fields[i].key);
+		} else if (request_fields[i].type == OPERAND_NUMBER) {
 			if (*(const uint32_t *)from != 0)
-				(void)cJSON_AddNumberToObject(json, fields[i].key,
+				(void)cJSON_AddNumberToObject(json, request_fields[i].key,
 				                              *(const uint32_t *)from);
-		} else if (fields[i].type == FIELD_SPAN) {
+		} else if (request_fields[i].type == OPERAND_SPAN) {
 			const int64_t ns = ((const struct span *)from)->ns;
 
 			if (ns > 0)
-				(void)cJSON_AddNumberToObject(json, fields[i].key,
+				(void)cJSON_AddNumberToObject(json, request_fields[i].key,
 				                              (double)(ns / 1000000));
 		} else if (*(const char *const *)from != NULL) {
-			(void)cJSON_AddStringToObject(json, fields[i].key,
+			(void)cJSON_AddStringToObject(json, request_fields[i].key,
 			                              *(const char *const *)from);
 		}
 	}
@@ -183,4 +157,19 @@ char *request_format(const struct control_request *request)
 
 	cJSON_Delete(json);
 	return line;
+}
+
+void request_append_operands(const struct control_request *request, char *text, size_t size)
+{
+	for (size_t i = 0; i < FIELDS; i++) {
+		const struct request_field *field = &request_fields[i];
+		const void *from = (const char *)request + field->offset;
+
+		if (field->typed == nullptr)
+			continue;
+		if (field->type == OPERAND_FLAG && *(const bool *)from)
+			text_append(text, size, " %s", field->typed);
+		else if (field->type == OPERAND_TEXT && **(const char *const *)from != '\0')
+			text_append(text, size, " %s", *(const char *const *)from);
+	}
 }

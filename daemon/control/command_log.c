@@ -25,38 +25,23 @@ enum { ADMINS_REFUSALS = 200, OTHERS_REFUSALS = 10, REFUSAL_EVERY_MS = 3600 * 10
 /* Returns the command that an operator types for a request verb. */
 static const char *command_of(const char *action)
 {
-	static const struct {
-		const char *action, *command;
-	} commands[] = {
-	    {"disarm", "maintenance --cluster"},
-	    {"arm", "maintenance --cluster --end"},
-	    {"pause", "drain"},
-	    {"reload-binary", "reload"},
-	    {"reload-copy", "restart --reload"},
-	    {"restart-copy", "restart"},
-	    {"reseed", "move --accept-data-loss"},
-	    {"reseed-blank", "move --accept-data-loss --force"},
-	};
-	for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++)
-		if (strcmp(action, commands[i].action) == 0)
-			return commands[i].command;
-	return action;
+	const struct route *route = dispatcher_route(action);
+
+	return route != nullptr && route->typed != nullptr ? route->typed : action;
+}
+
+static bool is_command(const char *action)
+{
+	const struct route *route = dispatcher_route(action);
+
+	return route != nullptr && (route->needs & NEEDS_ADMIN) != 0;
 }
 
 /* Formats the request as the journal shows it, such as "move web beta". */
 static void describe(const struct control_request *request, char *text, size_t size)
 {
-	const char *const words[] = {request->role,
-	                             request->node,
-	                             request->members,
-	                             request->keeps_roles ? "--keep-roles" : "",
-	                             request->reloads ? "--reload" : "",
-	                             request->ends ? "--end" : "",
-	                             request->others_are_off ? "--others-are-off" : ""};
 	(void)snprintf(text, size, "%s", command_of(request->action));
-	for (size_t i = 0; i < sizeof words / sizeof words[0]; i++)
-		if (words[i][0] != '\0')
-			text_append(text, size, " %s", words[i]);
+	request_append_operands(request, text, size);
 	if (request->reason[0] != '\0')
 		text_append(text, size, ": %s", request->reason);
 }
@@ -151,8 +136,8 @@ static void take_line(void *context, struct control_client *client, const char *
 	/* Journal the client's pending command first: the reply to this line could be mistaken for
 	 * the reply to that command. */
 	write_command(commands, find_place(commands, client));
-	if (request_parse(line, length, &request, NULL) == CODE_OK &&
-	    dispatcher_is_command(request.action) && !request.is_dry_run)
+	if (request_parse(line, length, &request, NULL) == CODE_OK && is_command(request.action) &&
+	    !request.is_dry_run)
 		note_command(commands, client, &request);
 	commands->next.line(commands->next.context, client, line, length);
 }

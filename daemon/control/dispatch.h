@@ -6,7 +6,7 @@
 #pragma once
 
 #include "daemon/base/timer.h"
-#include "daemon/control/handlers.h"
+#include "daemon/control/call.h"
 #include "daemon/control/verdict_text.h"
 #include "daemon/control/waiters.h"
 #include "daemon/control/watch.h"
@@ -45,8 +45,8 @@ struct dispatcher {
 struct control_hooks dispatcher_open(struct dispatcher *dispatcher,
                                      const struct dispatcher_settings *settings);
 
-/* Returns whether the request changes something, and so needs an administrator. */
-bool dispatcher_is_command(const char *action);
+/* Returns the route for a verb, or nullptr. */
+const struct route *dispatcher_route(const char *name);
 /* Carries out EFFECT_ANSWER: sends the answer to the client that gave the command. */
 void dispatcher_answer(struct dispatcher *dispatcher, uint64_t handle, const struct answer *answer);
 

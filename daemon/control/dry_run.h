@@ -9,7 +9,7 @@
 
 #include <cjson/cJSON.h>
 
-#include "daemon/control/handlers.h"
+#include "daemon/control/call.h"
 #include "daemon/control/verdict_text.h"
 
 /* Replies with what the command would do. If the command would get a verdict that the caller can

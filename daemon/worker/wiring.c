@@ -5,7 +5,7 @@
  */
 
 #include "config/config.h"
-#include "daemon/control/handlers.h"
+#include "daemon/control/call.h"
 #include "daemon/io/file.h"
 #include "daemon/journal/events.h"
 #include "daemon/journal/journal.h"

@@ -13,6 +13,7 @@ import subprocess
 
 import pytest
 
+from lab import commands
 from lab.loopback import BINARY, DEGRADED, DONE, PATIENCE, REFUSED, UNHEALTHY, until
 
 IMPORTS = pathlib.Path(__file__).parents[2] / "import"
@@ -99,6 +100,9 @@ USES = [
     Use("internal spn HTTP/a.example none", (REFUSED,)),
     Use("internal dns status a.example 127.0.0.9 --server 127.0.0.1:1", (REFUSED,)),
 ]
+USES += [
+    Use(line, (DONE, REFUSED)) for line in commands.others({use.words.split()[0] for use in USES})
+]
 
 
 def type_at(member, words, output, ends_at):
@@ -158,13 +162,9 @@ def age_cluster(shared):
 
 @pytest.mark.ci
 def test_no_command_is_left_out():
-    listed = subprocess.run([BINARY, "help"], capture_output=True, text=True, check=True).stdout
-    assert {use.words.split()[0] for use in USES} == {
-        "help",
-        "version",
-        "internal",
-        *re.findall(r"^  (\S+)", listed, re.M),
-    }
+    assert {use.words.split()[0] for use in USES} == commands.listed()
+    untried = commands.others(commands.listed() - {"move", "restart", "seed", "status"})
+    assert untried == ["move web", "restart web", "seed web beta", "status"]
 
 
 @pytest.mark.ci

@@ -3,11 +3,10 @@
 And commands that root types between two starts of it."""
 
 import re
-import subprocess
 
 import pytest
 
-from lab import paths
+from lab import commands
 from real.systemd.nodes import PROGRAM, UNIT
 
 #: What a kernel without a BPF file system shows: no /sys/fs/bpf. The control groups stay.
@@ -171,17 +170,17 @@ EXCUSED = {
 }
 
 
+def tried():
+    words = {words[0] for words in COMMANDS} | {line.split()[0] for line in READERS}
+    return words | set(re.findall(r"\bfailoverd ([a-z][\w-]*)", "\n".join(WRITERS.values())))
+
+
+COMMANDS += [tuple(line.split()) for line in commands.others(tried() | set(EXCUSED))]
+
+
 def test_every_command_is_tried_or_excused():
-    listed = subprocess.run([paths.FAILOVERD, "help"], capture_output=True, text=True, check=True)
-    tried = {words[0] for words in COMMANDS} | {line.split()[0] for line in READERS}
-    tried |= set(re.findall(r"\bfailoverd ([a-z][\w-]*)", "\n".join(WRITERS.values())))
-    assert tried | set(EXCUSED) == {
-        "help",
-        "version",
-        "internal",
-        *re.findall(r"^  (\S+)", listed.stdout, re.M),
-    }
-    assert not tried & set(EXCUSED)
+    assert tried() | set(EXCUSED) == commands.listed()
+    assert not tried() & set(EXCUSED)
 
 
 @pytest.mark.parametrize("words", COMMANDS, ids=" ".join)

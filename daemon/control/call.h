@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The handlers of requests that are answered at once, and what every handler needs. dispatch.c has
- * the table that selects them.
+ * What every handler of a request needs. A handler has its route in the table at the end of its own
+ * file.
  */
 #pragma once
 
@@ -12,6 +12,8 @@
 #include "daemon/resource/engine/maintenance.h"
 #include "proto/member.h"
 
+struct call;
+struct dispatcher;
 struct self_check;
 struct status_sources;
 
@@ -24,8 +26,8 @@ struct dispatcher_hooks {
 	struct status_sources (*sources)(void *context);
 	/* Records a rehearsal and its longest outage. */
 	void (*rehearsed)(void *context, uint8_t role, struct span longest);
-	/* Schedules the replacement of this process with the installed binary. Returns NULL, or the
-	 * reason for refusing. */
+	/* Schedules the replacement of this process with the installed binary. Returns nullptr, or
+	 * the reason for refusing. */
 	const char *(*replace)(void *context);
 	/* Begins or ends a maintenance; see runner_maintain. */
 	void (*maintain)(void *context, uint8_t role, uint8_t scope,
@@ -41,12 +43,36 @@ struct dispatcher_settings {
 	struct self_check *self_check;
 };
 
+enum {
+	/* The request changes something. It needs an administrator, and is journaled. */
+	NEEDS_ADMIN = 1,
+	NEEDS_ROLE = 2,
+	NEEDS_NODE = 4,
+	NEEDS_COPY = NEEDS_ADMIN | NEEDS_ROLE | NEEDS_NODE,
+	/* Without this flag a request with "dry_run" is refused, as it would be carried out without
+	 * being journaled. */
+	HAS_DRY_RUN = 8,
+};
+
+struct route {
+	const char *name; /* the verb; nullptr ends a table */
+	unsigned needs;
+	void (*handle)(const struct call *call); /* replies at once, or keeps the client */
+	enum request_kind kind;                  /* for a command that goes through the cluster */
+	const char *typed; /* the command as the journal names it, if that is not the verb */
+};
+
+extern const struct route cluster_routes[], force_routes[], forecast_routes[], local_routes[],
+    maintenance_routes[], query_routes[], subscription_routes[];
+
 /* One request being handled. Everything is borrowed until the handler returns. */
 struct call {
 	const struct dispatcher_settings *daemon;
 	const struct setup *setup;
 	struct control_client *client;
 	const struct control_request *request;
+	const struct route *route;
+	struct dispatcher *dispatcher;
 };
 
 /* These look up the role or node that the request names. If the name is unknown, they refuse the
@@ -55,6 +81,8 @@ uint8_t call_role(const struct call *call); /* an index in setup.roles */
 uint8_t call_node(const struct call *call); /* an index in setup.members */
 /* Returns a bit for each member in request->members, or 0 after refusing the client. */
 uint16_t call_members(const struct call *call);
+/* Returns the member whose name is the first `length` bytes of `name`, or NO_MEMBER. */
+uint8_t call_find_member(const struct setup *setup, const char *name, size_t length);
 void call_refuse(const struct call *call, const char *format, ...)
     __attribute__((format(__printf__, 2, 3)));
 struct status_sources call_sources(const struct call *call);
@@ -68,44 +96,8 @@ struct scopes {
  * the same name. A list of addresses has a slot for each address. */
 struct scopes scopes_of(const struct config *config, uint8_t role, const char *name);
 
-void handle_version(const struct call *call);
-void handle_status(const struct call *call);
-void handle_check(const struct call *call);
-/* Replies with the local_digest of the configuration in use, but only to clients that may give
- * commands. */
-void handle_digest(const struct call *call);
-void handle_reload(const struct call *call);
-void handle_rehearsed(const struct call *call);
-/* Handles a `maintenance` request. Returns ROLES_MAX if it has replied. Otherwise the caller has to
- * pass the request on to the owner of the returned role. *resource is then a name in the
- * configuration, or NULL for the whole role. A dry run that would change something is left to the
- * caller, too. */
-uint8_t handle_maintenance(const struct call *call, const char **resource);
 /* Carries out the REQUEST_MAINTAIN of another member, as if it had been typed here. */
 void maintenance_for_peer(const struct dispatcher_settings *daemon, const struct request *request);
-void handle_disarm(const struct call *call);
-
-/*
- * Forecasts:
- *   what-if     `members` fail at once
- *   plan-move   `role` moves to each of `members` in turn; without any, to its best other node
- *   plan-drain  each of `members` in turn is drained, to `node` if that is given, and then resumed
- *   plan-roll   as plan-drain, and then the last of `members` fails
- * The reply is about the last step, or the first that would be refused: then "possible" is false.
- */
-void handle_forecast(const struct call *call);
-
-void handle_plan_force(const struct call *call); /* changes nothing */
-/* Replies at once. The status shows when the new voters have been stored, and when they take
- * effect. */
-void handle_force_quorum(const struct call *call);
-
-/* Queries the named members, or all, and this one too unless the request has `before`. Replies at
- * once with
- * {"ok": true, "cluster": NAME, "self": NAME, "members": [NAME, ...]}. A line for each of these
- * follows, in any order: {"ok": true, "member": NAME, "text": DOCUMENT, ...} or
- * {"ok": false, "member": NAME, "error": MESSAGE}. */
-void handle_ask(const struct call *call);
-/* Sends the client one member's reply line for handle_ask. Serves as remote_hooks.done. */
+/* Sends the client one member's reply line to an `ask` request. Serves as remote_hooks.done. */
 void ask_done(const struct config *config, struct control_client *client,
               const struct fetch_result *result);
