@@ -680,6 +680,22 @@ MUTANTS = [
         "a role is not stopped before those that are with it",
         killers=("scenario/with",),
     ),
+    Mutant(
+        "done-by-an-earlier-report",
+        "proto/progress/judge.c",
+        "instant_reached(heard->made_after, judge->goal->fresh_after)",
+        "true",
+        "a command is done only by reports that were made after it",
+        killers=("sim/progress",),
+    ),
+    Mutant(
+        "unheard-is-down",
+        "proto/progress/placement.c",
+        "may_have_lease(judge, node) ?",
+        "may_have_lease(judge, node) && false ?",
+        "a stop is not done while a node that is not heard has its lease",
+        killers=("sim/progress",),
+    ),
 ]
 MUTANTS += FILES + MATCHES + NETWORKS + HOST + LAYERS + LIES + PASSIVE + PAIR + REPLICAS + SECRET
 MUTANTS += CAUSES + DRIVERS

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # One executable for each test_NAME.c; it tests proto/NAME.c.
 proto_tests = [
+  'activity',
   'admission',
   'auth',
   'brief',
