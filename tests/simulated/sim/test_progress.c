@@ -189,6 +189,15 @@ static bool may_be_started_again(const struct world *world, const struct wait *w
 	return false;
 }
 
+static bool has_lease(const struct world *world, uint8_t h, uint8_t role)
+{
+	const struct host *host = &world->hosts[h];
+
+	return host->state == HOST_RUNNING && role < host->setup.role_count &&
+	       instant_before(clock_show(&host->clock, world->now),
+	                      member_lease_end(host->member, role));
+}
+
 static void check_down(struct world *world, const struct wait *wait, uint16_t unreported)
 {
 	const uint16_t running =
@@ -198,7 +207,7 @@ static void check_down(struct world *world, const struct wait *wait, uint16_t un
 		if (!set_has(running, h))
 			continue;
 		if (!set_has(unreported, h) ||
-		    (host_may_act(world, h, wait->role) && !may_be_started_again(world, wait)))
+		    (has_lease(world, h, wait->role) && !may_be_started_again(world, wait)))
 			check_violation(world, "%s reports that %s is stopped, but it runs on %s",
 			                story_host(world, wait->host),
 			                story_role(world, wait->role), story_host(world, h));
