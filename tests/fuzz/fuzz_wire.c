@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "daemon/peers/bulletin.h"
 #include "proto/base/bytes.h"
 #include "proto/wire/wire.h"
 #include "tests/proto/pages.h"
@@ -58,6 +59,28 @@ static void survives(const struct heartbeat *first, size_t size)
 	assert(length == again_length && memcmp(body, again, length) == 0);
 }
 
+/* Each condition can be looked up, and posting them all again does not overfill the page. */
+static void posts_again(const struct heartbeat *heard)
+{
+	const struct instant now = {1};
+	[[gnu::cleanup(bulletin_close)]] struct bulletin bulletin = {};
+	struct heartbeat page = *heard;
+
+	(void)bulletin_hear(&bulletin, heard, 0, now);
+	for (uint8_t i = 0; i < heard->condition_count; i++) {
+		const struct condition_report *report = &heard->conditions[i];
+		const struct topic topic = {POSTING_CONDITION, report->role,
+		                            report->condition.code};
+
+		assert(bulletin_find(&bulletin, 0, topic, now) != nullptr);
+		assert(strlen(bulletin_bar(&bulletin, 0, report->role, now)) <
+		       CONDITION_TEXT_BYTES);
+		bulletin_post_condition(&bulletin, report->role, &report->condition, now);
+	}
+	bulletin_fill_page(&bulletin, &page, instant_plus(now, span_ms(5000)));
+	assert(wire_bytes(&page) <= WIRE_BODY_BYTES || wire_bytes(&page) == wire_bytes(heard));
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	struct heartbeat page;
@@ -70,6 +93,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		struct stamp stamp;
 		assert(wire_peek(input, size, &stamp) && stamp_equal(stamp, page.stamp));
 		survives(&page, size);
+		posts_again(&page);
 	}
 	free(input);
 	return 0;

@@ -35,6 +35,7 @@ if get_option('fuzzers')
       '../../daemon/journal/entry.c',
       '../../tools/history/outage.c',
       '../../tools/history/explain.c',
+      '../../daemon/peers/bulletin.c',
       '../../daemon/platform/common.c',
       '../../daemon/platform/blocking.c',
       '../../daemon/platform/linux/net/subinterface.c',
