@@ -37,6 +37,9 @@ def without_roles(configuration):
 
 
 class Member:
+    #: The program that carries out commands.
+    commands = paths.FAILOVERD
+
     def __init__(self, name, kind, directory, config, key):
         self.name, self.kind, self.directory = name, kind, directory
         #: The value of each option that names a file or directory.
@@ -59,7 +62,7 @@ class Member:
     def command(self, *words, timeout=60):
         """Runs `failoverd WORDS` to its end and returns the CompletedProcess."""
         done = subprocess.run(
-            [paths.FAILOVERD, *map(str, words)],
+            [self.commands, *map(str, words)],
             capture_output=True,
             text=True,
             timeout=timeout,

@@ -128,6 +128,7 @@ class Member(base.Member):
         fresh.rename(self.binary)
         self.is_current = program == paths.FAILOVERD
         self.earlier = self.earlier if self.is_current else program
+        self.commands = paths.FAILOVERD if self.is_current else self.binary
 
 
 class Cluster(Faults, base.Cluster):
