@@ -17,12 +17,13 @@ VIP = "10.77.0.101/24"
 MIXED = "releases are mixed"
 
 
-def barrable(directory):
-    """A resource that bars a node for as long as the directory has a file with the node's name."""
+def barrable(directory, name="job"):
+    """A resource that bars a node for as long as the directory has a file with the node's name.
+    The commands contain `name`, because scripts with equal commands count as one resource."""
     return {
         "type": "script",
-        "start": "/bin/true",
-        "stop": "/bin/true",
+        "start": f"/bin/true {name}",
+        "stop": f"/bin/true {name}",
         "standby": f'/bin/sh -c "test ! -e {directory}/$FAILOVERD_NODE"',
         "user": "root",
         "status_interval": "1s",
@@ -83,8 +84,12 @@ def test_a_database_is_upgraded_one_member_at_a_time_under_a_client(make, earlie
     archive = git("archive", COMMIT, "drivers")
     subprocess.run(["tar", "-xC", tmp_path], check=True, input=archive.stdout)
     more = [
-        Role(f"on-{nodes[0]}", nodes=nodes, resources={f"job-{nodes[0]}": barrable(tmp_path)})
-        for nodes in (["alpha", "beta"], ["beta", "alpha"])
+        Role(
+            f"on-{first}",
+            nodes=[first, second],
+            resources={f"job-{first}": barrable(tmp_path, first)},
+        )
+        for first, second in (("alpha", "beta"), ("beta", "alpha"))
     ]
     cluster = make(PostgresCluster, drivers=tmp_path / "drivers", more_roles=more)
     (package := cluster.lab.directory / "package").mkdir()
