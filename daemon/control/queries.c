@@ -39,8 +39,9 @@ void ask_done(const struct config *config, struct control_client *client,
 	if (result->text == nullptr) {
 		(void)cJSON_AddStringToObject(json, "error", result->why);
 	} else {
-		(void)cJSON_AddNumberToObject(json, "round_trip_us",
-		                              (double)(result->round_trip.ns / 1000));
+		const int64_t round_trip_us = result->round_trip.ns / 1000;
+
+		(void)cJSON_AddNumberToObject(json, "round_trip_us", (double)round_trip_us);
 		(void)cJSON_AddNumberToObject(json, "clock_ahead_us", (double)result->ahead_us);
 		(void)cJSON_AddStringToObject(json, "text", result->text);
 	}

@@ -169,7 +169,6 @@ END_TEST
 START_TEST(a_bar_of_a_later_release_is_shown_and_a_warning_is_not)
 {
 	[[gnu::cleanup(pair_close)]] struct pair pair = {};
-	/* NOLINTNEXTLINE(*EnumCastOutOfRange): a later release has more codes. */
 	const struct condition later = {(enum condition_code)UINT8_MAX, BARS, "something new"};
 
 	post(&pair, ROLE, CONDITION_PENALTY, "slow", 0);
