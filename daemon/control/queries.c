@@ -68,7 +68,7 @@ static void announce(const struct setup *setup, const char *cluster, struct cont
 
 static void ask_one(const struct call *call, uint8_t member, enum query_subject document)
 {
-	struct fetch_result result = {.member = member};
+	struct fetch_result result = {.member = member, .document = document};
 	struct error error;
 
 	control_keep(call->client, true);
