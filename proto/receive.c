@@ -255,8 +255,10 @@ void peers_receive(struct step *step, uint8_t sender, uint8_t path, const struct
 	struct instant fresh_until = fresh_until_of(step, page, echoed);
 	if (newest) {
 		membership_hear(step, sender, page);
-		if (page->stamp.incarnation != peer->heard.incarnation)
+		if (page->stamp.incarnation != peer->heard.incarnation) {
 			peer->highest_reported = 0;
+			peer->restarted_at = step->now;
+		}
 		rewind_hear(step, sender, page);
 		peer->heard = page->stamp;
 		peer->heard_at = step->now;

@@ -106,9 +106,11 @@ struct peer {
 	/* an earlier process's last contact; valid while heard_at is INSTANT_PAST */
 	struct last_contact earlier;
 	struct instant first_heard_at; /* when the peer was first heard after its last silence */
+	struct instant restarted_at;   /* when its present incarnation was first heard */
 	struct instant fresh_until;
 	enum link link;
 	struct instant link_since;
+	bool is_link_unlogged; /* `link` is PEER_ONE_WAY, but the peer may only be connecting */
 	/* `fresh` has the peer's pages that were fresh and made while it knew its own epochs.
 	 * `sure` has those of them made while it was not recovering, and `late` those of `sure`
 	 * made after this member's abstention. The three flags say whether each set has a whole

@@ -89,11 +89,23 @@ void peers_votes_come_free(struct step *step, uint8_t r, uint64_t holder, uint32
 	}
 }
 
+static struct span longer_lease(const struct member *m, const struct peer *peer)
+{
+	return m->timing.lease.ns > peer->timing.lease.ns ? m->timing.lease : peer->timing.lease;
+}
+
+struct instant peer_connecting_until(const struct member *m, uint8_t peer)
+{
+	const struct peer *other = &m->peers[peer];
+	return instant_plus(instant_later(other->first_heard_at, other->restarted_at),
+	                    longer_lease(m, other));
+}
+
 /* A link counts as one-way only after a lease: every link is one-way until the first echo is
  * back. */
 static enum link link_of(struct step *step, struct peer *peer)
 {
-	struct span lease = peer->timing.lease, own = step->m->timing.lease;
+	struct span lease = peer->timing.lease;
 	if (peer->leaving)
 		return PEER_SILENT;
 	if (!step_reached(step, peer->fresh_until))
@@ -101,7 +113,7 @@ static enum link link_of(struct step *step, struct peer *peer)
 	if (step_reached(step, instant_plus(peer->heard_at, lease)))
 		return PEER_SILENT;
 	struct instant since = instant_later(peer->first_heard_at, peer->fresh_until);
-	struct span longer = own.ns > lease.ns ? own : lease;
+	struct span longer = longer_lease(step->m, peer);
 	return step_reached(step, instant_plus(since, longer)) ? PEER_ONE_WAY : peer->link;
 }
 
@@ -116,12 +128,16 @@ static void link_update(struct step *step, uint8_t p)
 	if (peer->heard.incarnation == 0 || peer->heard_at.ns == INSTANT_PAST.ns)
 		return;
 	enum link link = link_of(step, peer);
-	if (link == peer->link)
+	if (link == peer->link && !peer->is_link_unlogged)
 		return;
+	if (link != peer->link)
+		peer->link_since = step->now;
 	peer->link = link;
-	peer->link_since = step->now;
-	if (peer->leaving)
-		return; /* the peer's shutdown was already logged */
+	/* A daemon that has restarted hears this member only after its first heartbeat. */
+	peer->is_link_unlogged =
+	    link == PEER_ONE_WAY && !step_reached(step, peer_connecting_until(step->m, p));
+	if (peer->leaving || peer->is_link_unlogged)
+		return; /* a shutdown was already logged */
 	if (link == PEER_SILENT)
 		step->out->hints.silent |= member_bit(p);
 	step->out->hints.has_peer_returned |= link == PEER_UP;

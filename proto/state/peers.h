@@ -12,6 +12,9 @@ bool peer_is_fresh(const struct member *m, uint8_t peer, struct instant now);
 /* Returns whether the peer was heard within its lease, fresh or not, so that it is too early to
  * fence the peer. */
 bool peer_is_heard(const struct member *m, uint8_t peer, struct instant now);
+/* Returns until when a peer that is heard but not fresh may only be connecting: for a lease after a
+ * silence or a restart. */
+struct instant peer_connecting_until(const struct member *m, uint8_t peer);
 /* Returns whether the peer is fresh and has the same set of voters. Only such a peer's grants
  * count. */
 bool peer_counts(const struct member *m, uint8_t peer, struct instant now);
