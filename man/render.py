@@ -41,6 +41,8 @@ def anchors(text):
 
 def field_type(field):
     """Returns the types or the values that the schema allows for a field, in words."""
+    if "$ref" in field:
+        return f"a {field['$ref'].rpartition('/')[2]}, see below"
     if "const" in field:
         return str(field["const"])
     if "items" in field:
@@ -65,11 +67,21 @@ def field_lists(schema, path=""):
             yield from field_lists(field, f"{path}.{name}")
 
 
+def definitions(schema):
+    """Yields Markdown that describes the types which several fields share."""
+    for name, entry in schema["$defs"].items():
+        if "properties" in entry:
+            yield from field_lists(entry, f"a {name}")
+        else:
+            yield f"### Values of a {name}"
+            yield f"A {name} is {field_type(entry)}. {entry['description']}"
+
+
 def with_status_fields(text):
     if STATUS_FIELDS not in text:
         return text
     schema = json.loads(STATUS_SCHEMA.read_text(encoding="utf-8"))
-    return text.replace(STATUS_FIELDS, "\n\n".join(field_lists(schema)))
+    return text.replace(STATUS_FIELDS, "\n\n".join([*field_lists(schema), *definitions(schema)]))
 
 
 def lowdown(text, *options):

@@ -47,6 +47,8 @@ struct journal_entry {
 	char asked_on[NAME_BYTES];     /* member on which an operator ran the command */
 	char user[JOURNAL_USER_BYTES]; /* the user who ran the command on this host */
 	char text[JOURNAL_TEXT_BYTES]; /* the same message as in the log */
+	/* An operator has announced the event by a drain or a maintenance. This is not stored. */
+	bool is_announced;
 	uint8_t number_count;
 	struct journal_number numbers[JOURNAL_NUMBERS_MAX];
 };

@@ -271,6 +271,20 @@ static bool reports_up(const struct member *member, uint8_t peer, uint8_t role)
 	       heard->report.phase == PHASE_UP;
 }
 
+/* Whether the decision follows from the absence of a drained node. */
+static bool is_announced(const struct member *member, const struct decision *decision)
+{
+	const bool is_absence =
+	    decision->kind == DECISION_PEER_SILENT || decision->kind == DECISION_PEER_LEAVING ||
+	    (decision->kind == DECISION_STALE &&
+	     (decision->detail == STALE_UNREACHABLE || decision->detail == STALE_LEAVING ||
+	      decision->detail == STALE_DISCONNECTED));
+
+	if (decision->kind == DECISION_UNFIT)
+		return decision->detail == CONDITION_LEAVING && member->paused;
+	return is_absence && decision->peer != NO_MEMBER && member->peers[decision->peer].paused;
+}
+
 void journal_decision(struct journal *journal, const struct member *member,
                       const struct decision *decision, const char *text)
 {
@@ -297,6 +311,7 @@ void journal_decision(struct journal *journal, const struct member *member,
 	else
 		journal_set(entry.peer, sizeof entry.peer, member_name(setup, decision->peer));
 	journal_set(entry.text, sizeof entry.text, text);
+	entry.is_announced = is_announced(member, decision);
 	add_evidence(&entry, decision);
 	if (decision->kind == DECISION_OWNER_SEEN && role < setup->role_count &&
 	    !reports_up(member, decision->peer, role))
@@ -398,6 +413,7 @@ void journal_resource(struct journal *journal, const struct config *config,
 		journal_add_number(&entry, "interval_ms", change->unchecked.ns / NS_PER_MS);
 	if (change->failure != 0)
 		journal_add_number(&entry, "failure", change->failure);
+	entry.is_announced = change->is_maintained && change->kind != CHANGE_STOP_FAILED;
 	if (change->is_optional)
 		journal_add_number(&entry, "optional", 1);
 	if (change->reason != NULL)

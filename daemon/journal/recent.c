@@ -31,6 +31,8 @@ static bool is_among(const char *word, const char *const *list)
 
 static bool is_planned(const struct journal_entry *entry, bool is_in_work)
 {
+	if (entry->is_announced)
+		return true;
 	if (strcmp(entry->event, "unfit") == 0)
 		return strcmp(entry->reason, "paused") == 0;
 	if (strcmp(entry->event, "interrupted") == 0 && strcmp(entry->reason, "edit") == 0)

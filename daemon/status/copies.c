@@ -140,7 +140,55 @@ static void append_copy(const struct dataset *s, const struct copy_view *copy,
 		text_append(out, COPIES_TEXT_BYTES, ": %s", detail);
 }
 
-static void add_copy(cJSON *list, const struct dataset *s, const struct copy_view *copy)
+/* Whether planned work explains that the copy is behind or not connected. It never explains that a
+ * copy is damaged. */
+static bool is_planned(const struct role_scene *scene, const struct copy_view *copy)
+{
+	const struct status_sources *from = scene->from;
+	const bool is_sound = copy->sync != SYNC_BROKEN &&
+	                      (copy->fault <= FAULT_UNASKED || copy->fault >= FAULT_STOPPED);
+
+	if (copy->is_in_set && planned_is_reconnecting(from->planned, from->member,
+	                                               scene->view->setup_role, scene->now))
+		return true;
+	if (!is_sound || copy->has_kept)
+		return false;
+	if (copy->member != scene->view->owner &&
+	    status_is_drained(from->member, copy->member, scene->now))
+		return true;
+	return scene->view->maintenance_left.ns > 0 && copy->fault != FAULT_UNREACHABLE;
+}
+
+static bool is_wait_planned(const struct role_scene *scene, const struct dataset *s)
+{
+	const struct status_sources *from = scene->from;
+
+	for (uint8_t i = 0; i < s->view.count; i++)
+		if (set_has(s->view.missing, s->view.copies[i].member) &&
+		    !is_planned(scene, &s->view.copies[i]))
+			return false;
+	/* Writes that wait for `min_copies` do not resume when a replica is dropped. */
+	return s->view.missing != 0 &&
+	       (!s->view.lacks_copies ||
+	        planned_is_reconnecting(from->planned, from->member, s->index, s->now));
+}
+
+static enum severity severity_of(const struct role_scene *scene, const struct copy_view *copy)
+{
+	const bool is_current = copy->sync == SYNC_PRIMARY || copy->sync == SYNC_CURRENT ||
+	                        copy->sync == SYNC_FOLLOWING;
+
+	if (is_current && copy->fault == FAULT_NONE)
+		return SEVERITY_GOOD;
+	if (is_planned(scene, copy))
+		return SEVERITY_PLANNED;
+	if (copy->sync == SYNC_STALE || copy->sync == SYNC_BROKEN)
+		return SEVERITY_PROBLEM;
+	return scene->work != PLANNED_NONE ? SEVERITY_PLANNED : SEVERITY_RISK;
+}
+
+static void add_copy(cJSON *list, const struct dataset *s, const struct copy_view *copy,
+                     enum severity severity)
 {
 	cJSON *json = json_append(list);
 	char text[COPIES_TEXT_BYTES] = "", since[UTC_BYTES];
@@ -150,6 +198,7 @@ static void add_copy(cJSON *list, const struct dataset *s, const struct copy_vie
 	json_member(json, "member", s->setup, copy->member);
 	json_text(json, "state", sync_word(copy->sync), true);
 	json_text(json, "reason", fault_word(copy->fault), true);
+	health_add_severity(json, severity);
 	json_text(json, "text", text, true);
 	json_text(json, "driver_state", copy_word(copy->state), copy->state != COPY_UNKNOWN);
 	json_text(json, "detail", driver_detail(s, copy), true);
@@ -528,25 +577,24 @@ static void warn_of_next_start(cJSON *risks, const struct dataset *s)
 		json_sentence(risks, "role %s is stopped, and %s", s->role->name, outage);
 }
 
-void status_judge_copies(const struct status_health *health, const struct status_sources *from,
-                         const struct role_view *role, struct instant now)
+void status_judge_copies(const struct role_scene *scene)
 {
+	const struct status_health *health = scene->health;
+	const struct role_view *role = scene->view;
 	struct dataset s;
 
-	if (!inspect(&s, from, role->setup_role, now))
+	if (!inspect(&s, scene->from, role->setup_role, scene->now))
 		return;
-	const bool is_reconnecting =
-	    planned_is_reconnecting(from->planned, from->member, s.index, now);
 	const int first_problem = cJSON_GetArraySize(health->problems);
 
 	warn_of_waiting(health->problems, &s);
-	if (is_reconnecting && s.view.missing != 0)
+	if (is_wait_planned(scene, &s))
 		health_plan(health, health->problems, first_problem);
 	for (uint8_t i = 0; i < s.view.count; i++) {
 		const int first_risk = cJSON_GetArraySize(health->risks);
 
 		warn_of_copy(health, &s, &s.view.copies[i]);
-		if (is_reconnecting && s.view.copies[i].is_in_set)
+		if (is_planned(scene, &s.view.copies[i]))
 			health_plan(health, health->risks, first_risk);
 		warn_of_disks(health->outages, &s, s.view.copies[i].member);
 	}
@@ -559,15 +607,18 @@ void status_judge_copies(const struct status_health *health, const struct status
 		              s.role->name, s.role->name);
 }
 
-void status_copies(cJSON *to, const struct status_sources *from, uint8_t role, struct instant now)
+struct copy_survey status_copies(cJSON *to, const struct role_scene *scene)
 {
+	const struct status_sources *from = scene->from;
 	char outage[COPIES_TEXT_BYTES];
 	struct dataset s;
 
-	if (!inspect(&s, from, role, now)) {
+	if (!inspect(&s, from, scene->view->setup_role, scene->now)) {
 		json_null(to, "replication");
-		return;
+		return (struct copy_survey){0};
 	}
+	struct copy_survey facts = {.writes_wait = s.view.missing != 0 || s.view.lacks_copies,
+	                            .is_wait_planned = is_wait_planned(scene, &s)};
 	cJSON *json = cJSON_AddObjectToObject(to, "replication");
 
 	json_bool(json, "seeded", s.view.data != 0);
@@ -578,12 +629,18 @@ void status_copies(cJSON *to, const struct status_sources *from, uint8_t role, s
 	json_number(json, "wanted", wanted_of(&s));
 	json_number(json, "min_copies", s.role->min_copies);
 	json_ms(json, "max_lag_ms", s.role->max_lag);
-	json_bool(json, "writes_wait", s.view.missing != 0 || s.view.lacks_copies);
+	json_bool(json, "writes_wait", facts.writes_wait);
 	json_bool(json, "reconnecting",
-	          planned_is_reconnecting(from->planned, from->member, role, now));
+	          planned_is_reconnecting(from->planned, from->member, s.index, s.now));
 	write_outage(&s, outage);
 	json_text(json, "outage", outage, true);
 	cJSON *list = cJSON_AddArrayToObject(json, "copies");
-	for (uint8_t i = 0; i < s.view.count; i++)
-		add_copy(list, &s, &s.view.copies[i]);
+	for (uint8_t i = 0; i < s.view.count; i++) {
+		const enum severity severity = severity_of(scene, &s.view.copies[i]);
+
+		add_copy(list, &s, &s.view.copies[i], severity);
+		facts.worst = severity_worse(facts.worst, severity);
+		facts.has_kept |= s.view.copies[i].has_kept;
+	}
+	return facts;
 }

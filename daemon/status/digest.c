@@ -142,6 +142,7 @@ uint64_t status_digest(const struct status_sources *from, struct instant now)
 
 		member_view_peer(member, i, now, &peer);
 		mix_peer(&digest, &peer);
+		mix(&digest, contact_of(member, i, &peer, now));
 	}
 	return digest;
 }

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The summary of the status document: merges seven lists of findings into "problems", "risks" and
- * "warnings", causes first, and derives "healthy" and "degraded" from them.
+ * "warnings", causes first, and derives "healthy", "degraded", "findings" and "summary" from them.
  */
+#include "daemon/base/json.h"
 #include "daemon/status/sections.h"
+#include "proto/base/count.h"
 
 struct status_health health_open(cJSON *document)
 {
@@ -46,6 +48,52 @@ static void set(cJSON *document, const char *name, bool value)
 	(void)cJSON_ReplaceItemInObject(document, name, cJSON_CreateBool(value));
 }
 
+void health_add_summary(cJSON *to, const char *name, const struct summary *summary)
+{
+	cJSON *json = cJSON_AddObjectToObject(to, name);
+
+	json_text(json, "state", summary->state, true);
+	health_add_severity(json, summary->severity);
+	json_text(json, "text", summary->text, true);
+}
+
+void health_add_severity(cJSON *to, enum severity severity)
+{
+	(void)cJSON_AddStringToObject(to, "severity", severity_word(severity));
+}
+
+static void add_findings(const struct status_health *health, cJSON *document,
+                         struct cluster_facts facts)
+{
+	/* The planned sentences are taken from the other lists, which have the causes first. */
+	const struct {
+		const cJSON *list;
+		enum severity severity;
+	} lists[] = {{health->problems, SEVERITY_PROBLEM}, {health->risks, SEVERITY_RISK},
+	             {health->problems, SEVERITY_PLANNED}, {health->risks, SEVERITY_PLANNED},
+	             {health->warnings, SEVERITY_PLANNED}, {health->warnings, SEVERITY_NEUTRAL}};
+	cJSON *findings = cJSON_AddArrayToObject(document, "findings");
+	const cJSON *sentence;
+
+	for (size_t i = 0; i < COUNT_OF(lists); i++) {
+		cJSON_ArrayForEach(sentence, lists[i].list)
+		{
+			if ((lists[i].severity == SEVERITY_PLANNED) !=
+			    json_lists(health->planned, sentence->valuestring))
+				continue;
+			cJSON *json = json_append(findings);
+
+			health_add_severity(json, facts.is_joining ? SEVERITY_NEUTRAL
+			                                           : lists[i].severity);
+			(void)cJSON_AddStringToObject(json, "text", sentence->valuestring);
+			facts.worst = severity_worse(facts.worst, lists[i].severity);
+		}
+	}
+	const struct summary summary = summary_of_cluster(&facts);
+
+	health_add_summary(document, "summary", &summary);
+}
+
 void health_close(const struct status_health *health, cJSON *document)
 {
 	const bool has_outages = has_any(health->outages);
@@ -66,6 +114,9 @@ void health_close(const struct status_health *health, cJSON *document)
 	set(document, "healthy", !has_any(health->problems));
 	set(document, "degraded", !has_any(health->problems) && has_any(health->risks));
 	set(document, "single_point_of_failure", has_outages);
+	add_findings(health, document,
+	             (struct cluster_facts){.is_joining = health->is_joining,
+	                                    .has_single_point_of_failure = has_outages});
 }
 
 cJSON *health_faults(const struct status_health *health)

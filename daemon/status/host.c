@@ -4,6 +4,8 @@
  * recent journal entries, guard, watchdog, pauses, addresses in use and the disk.
  */
 
+#include <string.h>
+
 #include "config/schema.h"
 #include "config/text.h"
 #include "daemon/base/json.h"
@@ -12,6 +14,7 @@
 #include "daemon/journal/journal.h"
 #include "daemon/status/sections.h"
 #include "daemon/status/status.h"
+#include "proto/base/count.h"
 #include "proto/state/peers.h"
 #include "proto/wire/wire.h"
 
@@ -135,6 +138,38 @@ static void add_matches(cJSON *json, const struct status_health *health,
 
 /* --- the journal */
 
+/* Many entries have the level "warning" only so that every log keeps them, such as an acquisition.
+ * These are the ones that report a failure. */
+static const char *const failures[] = {"command-failed",
+                                       "command-refused",
+                                       "copy-stale",
+                                       "entries-lost",
+                                       "fence-status-fails",
+                                       "interrupted",
+                                       "member-lost",
+                                       "member-one-way",
+                                       "network-lost",
+                                       "partner-state-lost",
+                                       "probe-failed",
+                                       "quarantined",
+                                       "request-refused",
+                                       "resource-failed",
+                                       "state-lost",
+                                       "stop-failed",
+                                       "stray",
+                                       "unable",
+                                       "unfit"};
+
+static enum severity severity_of(const struct recent_entry *recent)
+{
+	if (recent->is_planned)
+		return SEVERITY_PLANNED;
+	for (size_t i = 0; i < COUNT_OF(failures); i++)
+		if (strcmp(recent->entry.event, failures[i]) == 0)
+			return SEVERITY_PROBLEM;
+	return recent->entry.level == LEVEL_ERROR ? SEVERITY_PROBLEM : SEVERITY_NEUTRAL;
+}
+
 /* Adds the recent journal entries from memory, the latest first. */
 static void add_journal(cJSON *json, const struct recent *recent)
 {
@@ -161,6 +196,7 @@ static void add_journal(cJSON *json, const struct recent *recent)
 		json_text(line, "event", entry->event, true);
 		json_text(line, "user", entry->user, true);
 		json_bool(line, "planned", recent_get(recent, back)->is_planned);
+		health_add_severity(line, severity_of(recent_get(recent, back)));
 	}
 }
 

@@ -12,6 +12,7 @@
 #include "daemon/status/sections.h"
 #include "daemon/status/status.h"
 #include "daemon/vote_store/passive.h"
+#include "proto/base/count.h"
 #include "proto/policy/readiness.h"
 #include "proto/state/voter_set.h"
 #include "proto/witness/passive.h"
@@ -289,42 +290,37 @@ static void add_path(cJSON *list, const struct status_sources *from, uint8_t mem
 	json_text(json, "send_error", errors.last, true);
 }
 
-static const char *member_state(const struct peer_view *view, bool is_self, bool is_passive)
-{
-	if (is_self)
-		return "self";
-	if (view->fresh)
-		return "up";
-	if (view->heard && !is_passive)
-		return "one-way";
-	return view->ever ? "silent" : "never-heard";
-}
-
 static void warn_of_member(const struct status_health *health, const char *name,
-                           const struct peer_view *view, enum refusal mismatch)
+                           const struct peer_view *view, enum contact contact,
+                           enum refusal mismatch)
 {
 	const bool is_refused = !view->heard && mismatch != REFUSAL_NONE;
-	const bool is_silent = !view->heard && !view->leaving && !is_refused;
 	const struct {
 		bool holds;
 		cJSON *list;
 		const char *text;
+		bool is_planned;
 	} rows[] = {
-	    {is_silent && view->ever, health->causes, " is unreachable"},
-	    {is_silent && !view->ever, health->causes,
-	     " was never heard: is its daemon running, and the UDP port open between the two?"},
+	    {contact == CONTACT_SILENT && !is_refused, health->causes, " is unreachable",
+	     view->paused},
+	    {contact == CONTACT_NEVER && !is_refused, health->causes,
+	     " was never heard: is its daemon running, and the UDP port open between the two?",
+	     view->paused},
 	    {view->leaving && !is_refused, health->causes,
-	     view->heard ? " is shutting down" : " was shut down"},
-	    {view->heard && !view->fresh && !view->leaving, health->causes,
-	     " is heard but does not hear this member"},
+	     contact == CONTACT_LEFT ? " was shut down" : " is shutting down", view->paused},
+	    {contact == CONTACT_CONNECTING, health->causes, " is connecting", view->paused},
+	    {contact == CONTACT_ONE_WAY, health->causes, " is heard but does not hear this member",
+	     false},
 	    {view->voters_differ, health->causes,
-	     " has a different voter set: its votes do not count"},
-	    {view->config_differs, health->warnings, " has a different configuration"},
+	     " has a different voter set: its votes do not count", false},
+	    {view->config_differs, health->warnings, " has a different configuration", false},
 	    {view->disbelieved, health->warnings,
-	     " sends implausible reports and its key may be compromised: see the log"},
+	     " sends implausible reports and its key may be compromised: see the log", false},
 	    {view->crowds, health->warnings,
 	     " claims too many roles that no other member has in its configuration: reload the "
-	     "other members"},
+	     "other members",
+	     false},
+	    {view->paused, health->causes, " is paused", true},
 	};
 
 	if (is_refused && mismatch == REFUSAL_CLUSTER_ID)
@@ -337,12 +333,12 @@ static void warn_of_member(const struct status_health *health, const char *name,
 		json_sentence(health->causes,
 		              "%s is unreachable, and its datagrams are refused (%s)", name,
 		              refusal_advice(mismatch));
-	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++)
-		if (rows[i].holds)
-			json_sentence(rows[i].list, "%s%s", name, rows[i].text);
-	if (view->paused) {
-		json_sentence(health->causes, "%s is paused", name);
-		health_plan(health, health->causes, cJSON_GetArraySize(health->causes) - 1);
+	for (size_t i = 0; i < COUNT_OF(rows); i++) {
+		if (!rows[i].holds)
+			continue;
+		json_sentence(rows[i].list, "%s%s", name, rows[i].text);
+		if (rows[i].is_planned)
+			health_plan(health, rows[i].list, cJSON_GetArraySize(rows[i].list) - 1);
 	}
 }
 
@@ -381,12 +377,16 @@ static void add_member(cJSON *list, const struct status_health *health,
 	cJSON *paths;
 
 	member_view_peer(from->member, member, now, &view);
+	const enum contact contact = contact_of(from->member, member, &view, now);
+	const struct summary summary = summary_of_member(&view, contact);
+
 	(void)cJSON_AddStringToObject(json, "name", setup->members[member].name);
 	(void)cJSON_AddStringToObject(json, "kind",
 	                              setup->members[member].is_node ? "node" : "witness");
 	json_bool(json, "votes", voters_contain(&from->member->voters, setup->members[member].id));
 	json_bool(json, "votes_in_file", setup->members[member].votes);
-	(void)cJSON_AddStringToObject(json, "state", member_state(&view, is_self, is_passive));
+	(void)cJSON_AddStringToObject(json, "state", contact_word(contact));
+	health_add_summary(json, "summary", &summary);
 	json_ms_if(json, "age_ms", view.age, view.ever && !is_self);
 	json_number(json, "incarnation", view.incarnation);
 	json_bool(json, "paused", view.paused);
@@ -409,7 +409,7 @@ static void add_member(cJSON *list, const struct status_health *health,
 	add_fencing(json, health->warnings, from, member, now);
 	add_witness(json, health->causes, from, member, now);
 	if (!is_passive)
-		warn_of_member(health, setup->members[member].name, &view,
+		warn_of_member(health, setup->members[member].name, &view, contact,
 		               admission_mismatch(from->admission, member, now));
 	add_strays(json, health, from, member, now);
 }
@@ -421,6 +421,32 @@ void status_members(cJSON *to, const struct status_health *health,
 
 	for (uint8_t i = 0; i < from->config->setup.member_count; i++)
 		add_member(list, health, from, i, now);
+}
+
+bool status_is_drained(const struct member *member, uint8_t node, struct instant now)
+{
+	struct peer_view view;
+
+	member_view_peer(member, node, now, &view);
+	return view.paused;
+}
+
+bool status_lacks_only_drained(const struct member *member, struct instant now)
+{
+	bool lacks = false;
+
+	for (uint8_t i = 0; i < member->setup->member_count; i++) {
+		struct peer_view view;
+
+		member_view_peer(member, i, now, &view);
+		if (!voters_include(member, i) ||
+		    (view.fresh && !view.leaving && !view.abstaining && !view.relearning))
+			continue;
+		if (!view.paused)
+			return false;
+		lacks = true;
+	}
+	return lacks;
 }
 
 /* status_host reports the disk error of this member itself. */

@@ -113,7 +113,8 @@ static void add_resource(cJSON *list, const struct status_sources *from, uint8_t
 	add_repairs(json, &view.repairs, now);
 }
 
-void status_own_detail(cJSON *to, const struct status_sources *from, uint8_t role)
+void status_own_detail(const struct status_sources *from, uint8_t role,
+                       char out[CONDITION_TEXT_BYTES])
 {
 	const struct host_role *own = &from->roles[role];
 	const struct config_role *config = &from->config->roles[role];
@@ -123,7 +124,7 @@ void status_own_detail(cJSON *to, const struct status_sources *from, uint8_t rol
 	for (uint8_t i = 0; detail[0] == '\0' && i < config->resource_count; i++)
 		if (address_use_find(from->address_use, config->resources[i], use))
 			detail = use;
-	json_text(to, "detail", detail, true);
+	(void)snprintf(out, CONDITION_TEXT_BYTES, "%s", detail);
 }
 
 void status_resources(cJSON *to, cJSON *warnings, const struct status_sources *from,
@@ -232,6 +233,12 @@ enum planned_work status_planned(const struct status_sources *from, const struct
 	return self.quorum ? work : PLANNED_NONE;
 }
 
+/* Whatever happens to a resource in a maintenance is the operator's doing. */
+static bool is_maintained(const struct role_view *view, const struct resource_report *report)
+{
+	return view->maintenance_left.ns > 0 || report->maintenance_s != 0;
+}
+
 static void warn_of_owner(cJSON *problems, const struct status_sources *from, uint8_t role,
                           uint8_t owner, struct instant now)
 {
@@ -326,8 +333,12 @@ void status_missing(const struct status_health *health, const struct status_sour
 
 		whole_detail(from, index, view->owner, &seen.report, detail);
 		if (!config_is_critical(config, role, i)) {
+			const int first = cJSON_GetArraySize(health->risks);
+
 			warn_of_optional(health->risks, &config->resources[index], owner,
 			                 &seen.report, detail);
+			if (is_maintained(view, &seen.report))
+				health_plan(health, health->risks, first);
 			continue;
 		}
 		/* Later resources usually just wait for the first. status_maintenance reports a
@@ -337,38 +348,68 @@ void status_missing(const struct status_health *health, const struct status_sour
 			continue;
 		warn_of_critical(health->problems, config->setup.roles[role].name, owner,
 		                 config->resources[index].name, state, detail);
-		if (status_planned(from, view, now) != PLANNED_NONE)
+		if (status_planned(from, view, now) != PLANNED_NONE ||
+		    is_maintained(view, &seen.report))
 			health_plan(health, health->problems,
 			            cJSON_GetArraySize(health->problems) - 1);
 		is_reported = true;
 	}
 }
 
-void status_owned(cJSON *to, const struct status_sources *from, uint8_t role, uint8_t owner,
-                  struct instant now)
+/* `report` is null if nothing is known. */
+static enum severity severity_of(const struct resource_report *report, bool is_critical,
+                                 bool is_planned)
 {
-	const struct config *config = from->config;
-	cJSON *list = cJSON_AddArrayToObject(to, "resources");
+	if (report == nullptr)
+		return SEVERITY_NEUTRAL;
+	if (report->state == RESOURCE_UP)
+		return SEVERITY_GOOD;
+	if (is_planned)
+		return SEVERITY_PLANNED;
+	if (report->state != RESOURCE_FAILED && report->state != RESOURCE_STOPPED)
+		return SEVERITY_NEUTRAL;
+	return is_critical ? SEVERITY_PROBLEM : SEVERITY_RISK;
+}
 
-	if (role >= config->setup.role_count || owner == NO_MEMBER)
-		return;
-	for (uint8_t i = 0; i < config->roles[role].resource_count; i++) {
-		const uint8_t index = config->roles[role].resources[i];
-		const struct config_resource *resource = &config->resources[index];
-		struct resource_heard seen = {0};
-		const bool known = status_resource_report(from, index, owner, now, &seen);
-		cJSON *json = json_append(list);
+static void add_owned(cJSON *list, const struct role_scene *scene, uint8_t place,
+                      struct resource_survey *facts)
+{
+	const struct config *config = scene->from->config;
+	const struct role_view *view = scene->view;
+	const uint8_t index = config->roles[view->setup_role].resources[place];
+	const struct config_resource *resource = &config->resources[index];
+	const bool is_critical = config_is_critical(config, view->setup_role, place);
+	struct resource_heard seen = {0};
+	const bool known =
+	    view->owner != NO_MEMBER &&
+	    status_resource_report(scene->from, index, view->owner, scene->now, &seen);
+	const bool maintained = is_maintained(view, &seen.report);
+	const enum severity severity = severity_of(known ? &seen.report : nullptr, is_critical,
+	                                           maintained || scene->work != PLANNED_NONE);
 
-		(void)cJSON_AddStringToObject(json, "name", resource->name);
-		(void)cJSON_AddStringToObject(json, "type", type_word(resource->type));
-		json_bool(json, "critical", config_is_critical(config, role, i));
-		json_text(json, "state", known ? resource_word(seen.report.state) : "", known);
-		json_text(json, "detail", known ? seen.report.detail : "", known);
-		add_since(json, known ? seen.report.seconds : UINT32_MAX);
-		json_number_if(json, "maintenance_ms", seen.report.maintenance_s * UINT64_C(1000),
-		               known && seen.report.maintenance_s != 0);
-		json_ms_if(json, "ago_ms", instant_since(now, seen.at), known);
+	facts->worst = severity_worse(facts->worst, severity);
+	if (known && is_missing(&seen.report)) {
+		facts->lacks_maintained |= maintained;
+		facts->lacks_other |= !maintained;
 	}
+	if (known && seen.report.state == RESOURCE_FAILED) {
+		facts->has_failed = true;
+		facts->failed = facts->failed != nullptr ? facts->failed : resource->name;
+	}
+	if (list == nullptr)
+		return;
+	cJSON *json = json_append(list);
+
+	(void)cJSON_AddStringToObject(json, "name", resource->name);
+	(void)cJSON_AddStringToObject(json, "type", type_word(resource->type));
+	json_bool(json, "critical", is_critical);
+	json_text(json, "state", known ? resource_word(seen.report.state) : "", known);
+	health_add_severity(json, severity);
+	json_text(json, "detail", known ? seen.report.detail : "", known);
+	add_since(json, known ? seen.report.seconds : UINT32_MAX);
+	json_number_if(json, "maintenance_ms", seen.report.maintenance_s * UINT64_C(1000),
+	               known && seen.report.maintenance_s != 0);
+	json_ms_if(json, "ago_ms", instant_since(scene->now, seen.at), known);
 }
 
 void status_addresses(cJSON *to, const struct config *config, uint8_t role)
@@ -391,35 +432,57 @@ void status_addresses(cJSON *to, const struct config *config, uint8_t role)
 
 /* --- resources that run everywhere */
 
-void status_instances(cJSON *to, const struct status_sources *from, const struct role_view *view,
-                      struct instant now)
+static void add_instances(cJSON *list, const struct role_scene *scene, uint8_t place,
+                          struct resource_survey *facts)
 {
-	const struct config *config = from->config;
-	const struct config_role *role = &config->roles[view->setup_role];
-	cJSON *list = NULL;
+	const struct config *config = scene->from->config;
+	const struct role_view *view = scene->view;
+	const uint8_t index = config->roles[view->setup_role].resources[place];
 
-	for (uint8_t i = 0; view->setup_role < config->setup.role_count && i < role->resource_count;
-	     i++) {
-		const struct config_resource *resource = &config->resources[role->resources[i]];
+	for (uint8_t n = 0; n < view->candidate_count; n++) {
+		const struct candidate_view *node = &view->candidates[n];
+		struct resource_heard seen = {0};
+		const bool known =
+		    node->reachable &&
+		    status_resource_report(scene->from, index, node->member, scene->now, &seen);
+		const bool is_planned =
+		    node->member == view->owner &&
+		    (scene->work != PLANNED_NONE || is_maintained(view, &seen.report));
+		const enum severity severity =
+		    severity_of(known ? &seen.report : nullptr,
+		                config_is_critical(config, view->setup_role, place), is_planned);
+		cJSON *json = json_append(list);
 
-		for (uint8_t n = 0; resource->everywhere && n < view->candidate_count; n++) {
-			const struct candidate_view *node = &view->candidates[n];
-			struct resource_heard seen = {0};
-			const bool known =
-			    node->reachable && status_resource_report(from, role->resources[i],
-			                                              node->member, now, &seen);
-
-			list = list != NULL ? list : cJSON_AddArrayToObject(to, "instances");
-			cJSON *json = json_append(list);
-
-			(void)cJSON_AddStringToObject(json, "name", resource->name);
-			json_member(json, "member", &config->setup, node->member);
-			json_text(json, "state", known ? resource_word(seen.report.state) : "",
-			          known);
-			json_text(json, "detail", seen.report.detail, known);
-			add_since(json, known ? seen.report.seconds : UINT32_MAX);
-		}
+		facts->worst = severity_worse(facts->worst, severity);
+		facts->has_failed |= known && seen.report.state == RESOURCE_FAILED;
+		(void)cJSON_AddStringToObject(json, "name", config->resources[index].name);
+		json_member(json, "member", &config->setup, node->member);
+		json_text(json, "state", known ? resource_word(seen.report.state) : "", known);
+		health_add_severity(json, severity);
+		json_text(json, "detail", seen.report.detail, known);
+		add_since(json, known ? seen.report.seconds : UINT32_MAX);
 	}
+}
+
+struct resource_survey status_role_resources(cJSON *to, const struct role_scene *scene)
+{
+	const struct config *config = scene->from->config;
+	const uint8_t r = scene->view->setup_role;
+	const bool is_overview = scene->from->is_overview;
+	cJSON *owned = is_overview ? nullptr : cJSON_AddArrayToObject(to, "resources");
+	cJSON *instances = nullptr;
+	struct resource_survey facts = {0};
+
+	for (uint8_t i = 0; r < config->setup.role_count && i < config->roles[r].resource_count;
+	     i++) {
+		add_owned(owned, scene, i, &facts);
+		if (is_overview || !config->resources[config->roles[r].resources[i]].everywhere)
+			continue;
+		if (instances == nullptr)
+			instances = cJSON_AddArrayToObject(to, "instances");
+		add_instances(instances, scene, i, &facts);
+	}
+	return facts;
 }
 
 /* Critical resources are skipped: a missing one makes its node unfit, which is reported as such. */
@@ -512,7 +575,7 @@ static const char *reason_of_role(const struct status_sources *from, const struc
 
 /* Reports the failed critical resources of a role that stays in place. Without a maintenance of its
  * own or of a follower, such a role would not count as up. */
-static void report_failures(cJSON *problems, const struct status_sources *from,
+static void report_failures(const struct status_health *health, const struct status_sources *from,
                             const struct role_view *view, struct instant now)
 {
 	const struct config *config = from->config;
@@ -527,10 +590,13 @@ static void report_failures(cJSON *problems, const struct status_sources *from,
 		    seen.report.state != RESOURCE_FAILED)
 			continue;
 		json_sentence(
-		    problems,
+		    health->problems,
 		    "role %s stays on %s during maintenance, although resource %s has failed",
 		    config->setup.roles[r].name, config->setup.members[view->owner].name,
 		    config->resources[resource].name);
+		if (is_maintained(view, &seen.report))
+			health_plan(health, health->problems,
+			            cJSON_GetArraySize(health->problems) - 1);
 	}
 }
 
@@ -551,5 +617,5 @@ void status_maintenance(cJSON *to, const struct status_health *health,
 		warn_of_resources(health->risks, from, view, now);
 	health_plan(health, health->risks, first);
 	if (view->defers_failure)
-		report_failures(health->problems, from, view, now);
+		report_failures(health, from, view, now);
 }

@@ -20,77 +20,6 @@
 
 /* --- the nodes of a role */
 
-static void add_detail(cJSON *json, const struct status_sources *from, uint8_t role,
-                       const struct candidate_view *view, struct instant now)
-{
-	char constraint[CONSTRAINT_TEXT_BYTES];
-
-	constraint_text(&from->config->setup, view->constraint, constraint);
-	if (constraint[0] != '\0')
-		json_text(json, "detail", constraint, true);
-	else if (view->condition == CONDITION_DISK || view->condition == CONDITION_QUORUM ||
-	         (candidate_is_ready(view) && view->no_takeover != CONDITION_NONE))
-		json_text(json, "detail", condition_text(view->no_takeover), true);
-	else if (view->member == from->config->setup.self)
-		status_own_detail(json, from, role);
-	else
-		json_text(json, "detail", status_bar(from, role, view->member, now),
-		          view->reachable && view->effect != ALLOWS);
-}
-
-static bool has_penalty(const struct candidate_view *view)
-{
-	return view->penalty != 0 && view->penalty != PENALTY_UNKNOWN;
-}
-
-static const char *penalty_why(const struct status_sources *from, uint8_t role,
-                               const struct candidate_view *view, struct instant now)
-{
-	return status_condition(from, role, view->member, CONDITION_PENALTY, now);
-}
-
-static void add_candidate(cJSON *list, const struct status_sources *from, uint8_t role,
-                          const struct candidate_view *view, struct instant now)
-{
-	cJSON *json = json_append(list);
-
-	json_member(json, "member", &from->config->setup, view->member);
-	json_bool(json, "ready", candidate_is_ready(view));
-	json_text(json, "reason",
-	          strcmp(candidate_word(view), condition_word(CONDITION_STALE)) == 0
-	              ? status_copy_word(from, role, view->member, now)
-	              : candidate_word(view),
-	          true);
-	json_text(json, "no_takeover", condition_word(view->no_takeover),
-	          view->no_takeover != CONDITION_NONE);
-	add_detail(json, from, role, view, now);
-	(void)cJSON_AddStringToObject(json, "claim", claim_word(view->claim));
-	(void)cJSON_AddStringToObject(json, "phase", phase_word(view->phase));
-	json_number(json, "failures", view->failures);
-	json_ms_if(json, "failed_ago_ms", view->failed_ago, view->failed_known);
-	json_number_if(json, "penalty", view->penalty, view->penalty != PENALTY_UNKNOWN);
-	json_text(json, "penalty_detail", penalty_why(from, role, view, now), has_penalty(view));
-	json_bool(json, "may_still_run", view->may_run);
-	json_bool(json, "config_differs", view->mismatch);
-}
-
-static void add_nodes(cJSON *to, const struct status_sources *from, const struct role_view *view,
-                      struct instant now)
-{
-	cJSON *list = cJSON_AddArrayToObject(to, "nodes");
-
-	for (uint8_t i = 0; i < view->candidate_count; i++) {
-		const struct candidate_view *node = &view->candidates[i];
-		const char *name = from->config->setup.members[node->member].name;
-
-		if (from->is_overview && candidate_word(node)[0] == '\0' &&
-		    node->no_takeover == CONDITION_NONE)
-			(void)cJSON_AddItemToArray(list, cJSON_CreateString(name));
-		else
-			add_candidate(list, from, view->setup_role, node, now);
-	}
-}
-
 /* Reports the nodes that lack something for the role. A standby matters even while another is
  * ready: a replica, for example, may need its peers to take over. An owner that lacks something
  * gives the role up, unless a maintenance defers that. A followed system is normally absent from
@@ -124,10 +53,11 @@ static void warn_of_penalties(const struct status_health *health, const struct s
 {
 	for (uint8_t i = 0; i < view->candidate_count; i++) {
 		const struct candidate_view *node = &view->candidates[i];
-		const char *why = penalty_why(from, view->setup_role, node, now);
+		const char *why =
+		    status_condition(from, view->setup_role, node->member, CONDITION_PENALTY, now);
 		const bool owns = node->member == view->owner;
 
-		if (has_penalty(node))
+		if (status_has_penalty(node))
 			json_sentence(owns ? health->risks : health->warnings,
 			              "%s %s on %s with penalty %u%s%.160s", name,
 			              owns ? "runs" : "would run",
@@ -226,19 +156,6 @@ static void warn_of_retired(cJSON *problems, const struct status_sources *from, 
 	}
 }
 
-/* Returns the node that is stopping the role, where it may still be up, or NO_MEMBER.
- * warn_of_second reports a release that is overdue. */
-static uint8_t stopping_on(const struct status_sources *from, const struct role_view *view)
-{
-	for (uint8_t i = 0; i < view->candidate_count; i++) {
-		const struct candidate_view *node = &view->candidates[i];
-		const bool is_present = node->reachable || node->member == from->config->setup.self;
-		if (node->claim == CLAIM_RELEASING && is_present && !node->may_run)
-			return node->member;
-	}
-	return NO_MEMBER;
-}
-
 /* Returns the node that keeps the lease because its stop has failed, or NO_MEMBER. */
 static uint8_t stuck_on(const struct role_view *view)
 {
@@ -270,18 +187,6 @@ static bool is_followed_nowhere(const struct role_view *view)
 	return follows;
 }
 
-/* Returns the name of a stopped role that this role follows, even indirectly, or NULL. */
-static const char *stopped_leader(const struct status_sources *from, const struct role_view *view)
-{
-	struct role_view other = *view;
-	while (other.leader != ROLES_MAX) {
-		member_view_role(from->member, other.leader, from->member->now, &other);
-		if (other.wanted == WANTED_STOPPED)
-			return from->config->setup.roles[other.setup_role].name;
-	}
-	return NULL;
-}
-
 /* Why a wanted role is not up, as far as this member can know: it sees owners only through the
  * heartbeats of the members it hears. */
 static void explain_role(cJSON *problems, const struct status_sources *from, const char *name,
@@ -293,7 +198,7 @@ static void explain_role(cJSON *problems, const struct status_sources *from, con
 	    view->obstacle == OBSTACLE_FENCE_FAILED || view->obstacle == OBSTACLE_NO_FENCE ||
 	    view->obstacle == OBSTACLE_FLAPPING || view->obstacle == OBSTACLE_RETRIED ||
 	    view->obstacle == OBSTACLE_RESERVED;
-	const uint8_t stopping = stopping_on(from, view);
+	const uint8_t stopping = status_stopping_on(from, view);
 	char constraint[CONSTRAINT_TEXT_BYTES], wait[WAIT_TEXT_BYTES], copies[COPIES_TEXT_BYTES];
 
 	constraint_text(&from->config->setup, view->constraint, constraint);
@@ -309,9 +214,9 @@ static void explain_role(cJSON *problems, const struct status_sources *from, con
 		              from->config->setup.members[view->owner].name);
 	else if (!quorum)
 		json_sentence(problems, "%s: owner unknown, as this member has no quorum", name);
-	else if (stopped_leader(from, view) != NULL)
+	else if (status_stopped_leader(from, view) != NULL)
 		json_sentence(problems, "%s is down: it must run with role %s, which is stopped",
-		              name, stopped_leader(from, view));
+		              name, status_stopped_leader(from, view));
 	else if (status_copies_outage(from, view->setup_role, from->member->now, copies))
 		json_sentence(problems, "%s %s", name, copies);
 	else if (stuck_on(view) != NO_MEMBER && !waits)
@@ -604,20 +509,6 @@ static bool is_shown(const struct status_sources *from, const struct role_view *
 	       view->claim != CLAIM_NONE;
 }
 
-/* Whether the role lacks a standby only because all its other nodes are drained. */
-static bool are_standbys_drained(const struct role_view *view, const struct exposure *exposure)
-{
-	for (uint8_t i = 0; i < view->candidate_count; i++) {
-		const struct candidate_view *node = &view->candidates[i];
-
-		if (node->member != view->owner &&
-		    (!node->reachable || node->effect != BARS_PAUSED || node->failures > 0))
-			return false;
-	}
-	return view->candidate_count > 1 && exposure->fatal == 1U << view->owner &&
-	       !exposure->result.is_uncertain;
-}
-
 /* Explains in `list` why the role is not as it is wanted. */
 static void report_role(const struct status_health *health, cJSON *list,
                         const struct status_sources *from, const struct role_view *view,
@@ -632,17 +523,19 @@ static void report_role(const struct status_health *health, cJSON *list,
 		advise(health->warnings, from, name, view);
 	explain_role(list, from, name, view, quorum);
 	if (status_planned(from, view, from->member->now) == PLANNED_NONE &&
-	    (!is_unowned || stopped_leader(from, view) == NULL))
+	    (!is_unowned || status_stopped_leader(from, view) == NULL))
 		return;
 	health_plan(health, list, first);
 	health_plan(health, health->warnings, first_advice);
 }
 
 /* What is wrong with a role of the configuration, or soon could be. */
-static void judge_role(const struct status_health *health, const struct status_sources *from,
-                       const char *name, const struct role_view *view,
+static void judge_role(const struct role_scene *scene, const char *name,
                        const struct outlook *outlook)
 {
+	const struct status_health *health = scene->health;
+	const struct status_sources *from = scene->from;
+	const struct role_view *view = scene->view;
 	const struct setup *setup = &from->config->setup;
 	const struct exposure *exposure = &outlook->exposures[view->setup_role];
 	const bool quorum = outlook->self.quorum;
@@ -653,7 +546,7 @@ static void judge_role(const struct status_health *health, const struct status_s
 		              "%s is held without a majority: another node may run it, too", name);
 	if (view->wanted != WANTED_STARTED) {
 		/* A stop that has not finished is a problem, too. */
-		if (stopping_on(from, view) != NO_MEMBER)
+		if (status_stopping_on(from, view) != NO_MEMBER)
 			report_role(health, health->problems, from, view, quorum);
 		return;
 	}
@@ -669,7 +562,7 @@ static void judge_role(const struct status_health *health, const struct status_s
 		return;
 	}
 	warn_of_exposure(health->outages, setup, outlook, view);
-	if (are_standbys_drained(view, exposure) ||
+	if (status_is_exposed_by_drain(scene) ||
 	    (exposure->fatal == 1U << view->owner &&
 	     planned_is_reconnecting(from->planned, from->member, view->setup_role,
 	                             from->member->now)))
@@ -722,9 +615,22 @@ static void add_details(cJSON *json, const struct status_sources *from,
 	add_takeover(json, from, view->setup_role, now);
 	add_kernel(json, from, view->setup_role);
 	add_rehearsed(json, from, view->setup_role);
-	status_owned(json, from, view->setup_role, view->owner, now);
-	status_instances(json, from, view, now);
 	status_progress(json, from, view, now);
+}
+
+/* The forecast does not know that a node leaves a role that fails everywhere to its last owner. */
+static struct exposure exposure_of(const struct status_sources *from, const struct role_view *view,
+                                   const struct outlook *outlook)
+{
+	if (!is_configured(from, view))
+		return (struct exposure){.next = NO_MEMBER, .example = NO_MEMBER};
+	struct exposure exposure = outlook->exposures[view->setup_role];
+
+	for (uint8_t i = 0; view->owner == NO_MEMBER && i < view->candidate_count; i++)
+		if (view->candidates[i].member == exposure.next &&
+		    view->candidates[i].condition == CONDITION_FAILED)
+			exposure.next = NO_MEMBER;
+	return exposure;
 }
 
 static void add_role(cJSON *list, const struct status_health *health,
@@ -733,6 +639,16 @@ static void add_role(cJSON *list, const struct status_health *health,
 {
 	const struct setup *setup = &from->config->setup;
 	const bool configured = is_configured(from, view);
+	const struct exposure exposure = exposure_of(from, view, outlook);
+	const struct role_scene scene = {
+	    .from = from,
+	    .health = health,
+	    .view = view,
+	    .exposure = &exposure,
+	    .has_quorum = outlook->self.quorum,
+	    .work = status_planned(from, view, now),
+	    .now = now,
+	};
 	char name[NAME_BYTES];
 	cJSON *json = json_append(list);
 
@@ -746,26 +662,24 @@ static void add_role(cJSON *list, const struct status_health *health,
 	json_member(json, "owner", &from->config->setup, view->owner);
 	json_bool(json, "owner_unknown", view->owner == NO_MEMBER && !outlook->self.quorum);
 	json_text(json, "phase", status_phase(from, view, now), view->owner != NO_MEMBER);
-	json_text(json, "planned", planned_word(status_planned(from, view, now)), true);
+	json_text(json, "planned", planned_word(scene.work), true);
 	status_change(json, from, view->setup_role, now);
 	status_addresses(json, from->config, view->setup_role);
-	json_member(json, "next", setup,
-	            configured ? outlook->exposures[view->setup_role].next : NO_MEMBER);
+	json_member(json, "next", setup, scene.exposure->next);
 	json_number(json, "epoch", view->epoch);
 	json_exact(json, "epoch_text", view->epoch);
 	status_maintenance(json, health, from, view, now);
 	if (!from->is_overview)
 		add_details(json, from, view, now);
 	add_stay(json, health->warnings, from, view, outlook->self.quorum, now);
-	add_nodes(json, from, view, now);
-	status_copies(json, from, view->setup_role, now);
+	status_role_summary(json, &scene);
 	warn_of_second(health->problems, from, name, view);
 	if (!configured)
 		return;
-	judge_role(health, from, name, view, outlook);
+	judge_role(&scene, name, outlook);
 	status_missing(health, from, view, now);
 	status_missing_instances(health->risks, from, view, now);
-	status_judge_copies(health, from, view, now);
+	status_judge_copies(&scene);
 	warn_of_shared_cause(health->warnings, name, view);
 	warn_of_failures(health, from, name, view);
 	warn_of_penalties(health, from, name, view, now);

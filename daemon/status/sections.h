@@ -9,7 +9,9 @@
 #include <stdint.h>
 
 #include "config/print.h"
+#include "proto/explain/forecast.h"
 #include "proto/explain/planned.h"
+#include "proto/explain/summary.h"
 #include "proto/member.h"
 
 struct status_sources;
@@ -29,6 +31,9 @@ struct status_health {
 	cJSON *risks;        /* degraded for another reason */
 	cJSON *warnings;     /* everything else that an operator should know */
 	cJSON *planned;      /* copies of the sentences that are caused only by planned work */
+	bool is_joining;     /* as in struct cluster_facts */
+	/* Some voters are missing, and all of them are drained. So a lack of votes is planned. */
+	bool lacks_only_drained;
 };
 
 /* Adds the keys of the summary to `document`. The lists are valid until health_close, which must
@@ -42,6 +47,9 @@ cJSON *health_faults(const struct status_health *health);
 
 /* Marks the sentences of one of the lists as planned, from the one at index `first` on. */
 void health_plan(const struct status_health *health, const cJSON *list, int first);
+
+void health_add_summary(cJSON *to, const char *name, const struct summary *summary);
+void health_add_severity(cJSON *to, enum severity severity);
 
 struct health_span {
 	char text[SPAN_TEXT_BYTES];
@@ -59,6 +67,9 @@ void status_voters(cJSON *to, const struct status_health *health, const struct m
 /* Adds "members" to the status document. */
 void status_members(cJSON *to, const struct status_health *health,
                     const struct status_sources *from, struct instant now);
+/* Returns the value for status_health.lacks_only_drained. */
+bool status_lacks_only_drained(const struct member *member, struct instant now);
+bool status_is_drained(const struct member *member, uint8_t node, struct instant now);
 /* Reports members with a failing disk, witness or guard. Call it after status_roles. */
 void status_member_faults(const struct status_health *health, const struct status_sources *from,
                           struct instant now);
@@ -70,21 +81,57 @@ void status_member_faults(const struct status_health *health, const struct statu
 void status_roles(cJSON *json, const struct status_health *health,
                   const struct status_sources *from, struct instant now);
 
+/* One role, and what its parts of the document have in common. */
+struct role_scene {
+	const struct status_sources *from;
+	const struct status_health *health;
+	const struct role_view *view;
+	const struct exposure *exposure;
+	bool has_quorum;
+	enum planned_work work;
+	struct instant now;
+};
+
+/* --- nodes.c */
+
+/* Adds "nodes", except to the overview, and "standby" to the object of a role. Writes why the nodes
+ * other than the owner are not ready, and returns the worst severity. */
+enum severity status_nodes(cJSON *to, const struct role_scene *scene,
+                           char unready[SUMMARY_TEXT_BYTES]);
+bool status_has_penalty(const struct candidate_view *node);
+/* Whether one more failure would take the role down only because nodes are drained. */
+bool status_is_exposed_by_drain(const struct role_scene *scene);
+
+/* --- role_summary.c */
+
+/* Adds the parts of a role that have a severity, and then "summary", "urgency" and "blocked". */
+void status_role_summary(cJSON *to, const struct role_scene *scene);
+/* Returns the node that is stopping the role, where it may still be up, or NO_MEMBER. A release
+ * that is overdue does not count. */
+uint8_t status_stopping_on(const struct status_sources *from, const struct role_view *view);
+/* Returns the name of a stopped role that this role follows, even indirectly, or nullptr. */
+const char *status_stopped_leader(const struct status_sources *from, const struct role_view *view);
+
 /* --- resources.c; `role` is an index of the configuration */
+
+struct resource_survey {
+	enum severity worst;
+	const char *failed; /* the name of the first that has failed on the owner, or nullptr */
+	bool has_failed;    /* one has failed on some node */
+	/* Some are missing on the owner: in a maintenance, or outside one. */
+	bool lacks_maintained, lacks_other;
+};
 
 /* Adds the "resources" of this node, except to the overview, and their warnings. */
 void status_resources(cJSON *to, cJSON *warnings, const struct status_sources *from,
                       struct instant now);
-/* Adds "detail" to the object of this node in a role: why it is not ready, how the role failed
- * here, or who uses its address. */
-void status_own_detail(cJSON *to, const struct status_sources *from, uint8_t role);
-/* Adds "resources" to the object of a role: those of its owner, as far as they are known here. */
-void status_owned(cJSON *to, const struct status_sources *from, uint8_t role, uint8_t owner,
-                  struct instant now);
-/* Adds "instances" to the object of a role that has resources which run everywhere, with an entry
- * for each such resource on each node. */
-void status_instances(cJSON *to, const struct status_sources *from, const struct role_view *view,
-                      struct instant now);
+/* Writes why this node is not ready for the role, how the role failed here, or who uses its
+ * address. */
+void status_own_detail(const struct status_sources *from, uint8_t role,
+                       char out[CONDITION_TEXT_BYTES]);
+/* Adds "resources" to the object of a role, with their states on its owner, and "instances" if it
+ * has resources that run everywhere. The overview gets neither. */
+struct resource_survey status_role_resources(cJSON *to, const struct role_scene *scene);
 /* Reports the resources that run everywhere but are not up on a standby, or do not stop. The role
  * must be in the configuration. */
 void status_missing_instances(cJSON *risks, const struct status_sources *from,
@@ -114,12 +161,17 @@ void status_progress(cJSON *to, const struct status_sources *from, const struct 
 
 /* --- copies.c */
 
+struct copy_survey {
+	enum severity worst;
+	bool writes_wait, is_wait_planned;
+	bool has_kept; /* a node has set data aside */
+};
+
 /* Adds "replication" to the object of a role. */
-void status_copies(cJSON *to, const struct status_sources *from, uint8_t role, struct instant now);
+struct copy_survey status_copies(cJSON *to, const struct role_scene *scene);
 /* Judges a role's replicated data: writes that wait are a problem, and too few copies in sync are a
  * risk. */
-void status_judge_copies(const struct status_health *health, const struct status_sources *from,
-                         const struct role_view *role, struct instant now);
+void status_judge_copies(const struct role_scene *scene);
 /* Returns the word for a node's copy. It is shown in place of the word for CONDITION_STALE, which
  * covers every copy that cannot be promoted now. */
 const char *status_copy_word(const struct status_sources *from, uint8_t role, uint8_t node,

@@ -52,6 +52,7 @@ static void judge_quorum(const struct status_health *health, const struct setup 
                          const struct member_view *view)
 {
 	const bool is_last = view->quorum && view->voters_heard == view->votes_needed;
+	const int first = cJSON_GetArraySize(health->outages);
 
 	if (is_last && view->voters_heard < view->voters_total)
 		json_sentence(health->outages,
@@ -68,6 +69,8 @@ static void judge_quorum(const struct status_health *health, const struct setup 
 		              view->votes_needed);
 	else if (is_last && view->voters_total == 2 && !setup->is_pair)
 		json_sentence(health->outages, "losing either voter loses quorum: add a witness");
+	if (health->lacks_only_drained && view->voters_heard < view->voters_total)
+		health_plan(health, health->outages, first);
 	if (!view->quorum)
 		json_sentence(health->consequences,
 		              "no quorum: %u of %u voters reachable, %u needed", view->voters_heard,
@@ -128,8 +131,12 @@ static void add_self(cJSON *json, const struct status_health *health,
 static struct status_health add_sections(cJSON *json, const struct status_sources *from,
                                          struct instant now)
 {
-	const struct status_health health = health_open(json);
+	struct status_health health = health_open(json);
+	struct member_view self;
 
+	member_view(from->member, now, &self);
+	health.is_joining = !self.quorum && member_is_starting(from->member, now);
+	health.lacks_only_drained = status_lacks_only_drained(from->member, now);
 	add_self(json, &health, from, now);
 	status_members(json, &health, from, now);
 	status_roles(json, &health, from, now);

@@ -80,9 +80,8 @@ struct status_sources {
 	struct instant started;
 	const char *refusal;    /* why this worker does not use the configuration file, or NULL */
 	bool is_reload_refused; /* a SIGHUP has failed to replace this worker */
-	/* Build only what the overview of `failoverd status` shows; a node that is ready for a role
-	 * is just its name. In a large cluster the rest takes longer to print and parse than to
-	 * compute. */
+	/* Build only what the overview of `failoverd status` shows. In a large cluster the rest
+	 * takes longer to print and parse than to compute. */
 	bool is_overview;
 };
 

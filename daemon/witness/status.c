@@ -17,6 +17,7 @@
 #include "daemon/platform/sockets.h"
 #include "daemon/witness/cluster.h"
 #include "daemon/witness/config_dir.h"
+#include "proto/explain/contact.h"
 
 enum { VIEW_SCHEMA = 1, VIEW_REASON_BYTES = 336 };
 
@@ -196,12 +197,8 @@ static void add_members(cJSON *json, const struct cluster_sources *from, struct 
 		(void)cJSON_AddStringToObject(member, "name", from->setup->members[i].name);
 		(void)cJSON_AddStringToObject(member, "kind",
 		                              from->setup->members[i].is_node ? "node" : "witness");
-		(void)cJSON_AddStringToObject(member, "state",
-		                              is_self      ? "self"
-		                              : view.fresh ? "up"
-		                              : view.heard ? "one-way"
-		                              : view.ever  ? "silent"
-		                                           : "never-heard");
+		(void)cJSON_AddStringToObject(
+		    member, "state", contact_word(contact_of(from->member, i, &view, now)));
 		(void)cJSON_AddBoolToObject(
 		    member, "votes",
 		    voters_contain(&from->member->voters, from->setup->members[i].id));

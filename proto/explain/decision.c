@@ -218,11 +218,10 @@ static void write_restarting(const struct words *w, char *out, size_t size)
 static void write_unowned(const struct words *w, char *out, size_t size)
 {
 	bool is_unfit = w->decision->detail == OBSTACLE_UNFIT;
-	if (is_unfit && w->decision->count == CONDITION_STALE) {
-		snprintf(
-		    out, size,
-		    "%s: no owner for %s; this node cannot acquire it: its data is not current",
-		    w->role, w->span);
+	const bool is_stale = w->decision->count == CONDITION_STALE;
+	if (is_unfit && (is_stale || w->decision->count == CONDITION_FAILED)) {
+		snprintf(out, size, "%s: no owner for %s; this node cannot acquire it: %s", w->role,
+		         w->span, is_stale ? "its data is not current" : "it has failed here");
 		return;
 	}
 	snprintf(out, size, "%s: no owner for %s; this node cannot acquire it: %s%s%s%s", w->role,

@@ -282,6 +282,10 @@ static void view_candidate(const struct member *m, uint8_t r, uint8_t member, ui
 	if (standing.effect == ALLOWS && m->setup->roles[r].copies > 0 &&
 	    !set_has(copy_set_members(m, r), member))
 		standing.condition = CONDITION_STALE;
+	/* A node leaves a role that fails everywhere to its last owner; see retry.c. */
+	if (standing.condition == CONDITION_NONE && owner == NO_MEMBER &&
+	    instant_before(now, retry_at))
+		standing.condition = CONDITION_FAILED;
 	if (standing.effect == BARS_BY_PLACEMENT)
 		constraint = placement_forbids(m, r, member);
 	*view = (struct candidate_view){

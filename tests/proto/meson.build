@@ -109,6 +109,7 @@ proto_tests = [
   'statement',
   'step',
   'strange',
+  'summary',
   'timing',
   'two_node',
   'varint',

@@ -136,8 +136,6 @@ static void fill(struct block *root, const struct decode_type *type, const cJSON
 	for (size_t i = 0; i < type->field_count; i++)
 		fill_field(root, &type->fields[i],
 		           cJSON_GetObjectItemCaseSensitive(object, type->fields[i].key), to);
-	if (type->name != 0 && cJSON_IsString(json))
-		*(const char **)(void *)(to + type->name) = json->valuestring;
 }
 
 static struct block *block_of(void *decoded)

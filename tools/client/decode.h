@@ -18,8 +18,7 @@
  *	map, any other array    const cJSON *                   nullptr
  *
  * Each struct begins with `json`, the object that it was read from, and `is_present`. If the items
- * of a list have a name, TYPE_named finds one, or returns an item that is not present. A list may
- * give only the name of such an item; that item has its name, and is not present.
+ * of a list have a name, TYPE_named finds one, or returns an item that is not present.
  */
 #pragma once
 
@@ -65,7 +64,6 @@ struct decode_field {
 struct decode_type {
 	size_t size, field_count;
 	const struct decode_field *fields;
-	size_t name; /* the offset of the text that names an item of a list, or 0 */
 };
 
 /* Returns the struct of this type, which borrows from `document`. `document` may be nullptr. The

@@ -29,6 +29,18 @@ void view_optional_ms(struct optional_number ms, char out[VIEW_CELL_BYTES])
 		(void)snprintf(out, VIEW_CELL_BYTES, "-");
 }
 
+enum paint_colour view_colour(enum status_severity severity)
+{
+	static const enum paint_colour colours[] = {
+	    [STATUS_SEVERITY_GOOD] = PAINT_GOOD,
+	    [STATUS_SEVERITY_PLANNED] = PAINT_PLANNED,
+	    [STATUS_SEVERITY_RISK] = PAINT_WARN,
+	    [STATUS_SEVERITY_PROBLEM] = PAINT_BAD,
+	};
+
+	return colours[severity];
+}
+
 void view_generation(const struct status_generation *generation, char out[VIEW_CELL_BYTES])
 {
 	const bool is_forced = text_is_set(generation->forced_on);
@@ -71,7 +83,7 @@ const char *role_order_name(enum role_order order)
 {
 	static const char *const names[] = {
 	    [ORDER_FILE] = "configuration",
-	    [ORDER_TROUBLE] = "not up first",
+	    [ORDER_TROUBLE] = "trouble first",
 	    [ORDER_OWNER] = "owner",
 	    [ORDER_PRIORITY] = "priority",
 	};
@@ -83,7 +95,7 @@ static bool is_before(const struct status_role *a, const struct status_role *b,
                       enum role_order order)
 {
 	if (order == ORDER_TROUBLE)
-		return a->phase != STATUS_ROLE_PHASE_UP && b->phase == STATUS_ROLE_PHASE_UP;
+		return a->urgency.value > b->urgency.value;
 	if (order == ORDER_PRIORITY)
 		return a->priority > b->priority;
 	return order == ORDER_OWNER && strcmp(a->owner, b->owner) < 0;

@@ -9,6 +9,7 @@
 
 #include "daemon/base/json.h"
 #include "proto/base/limits.h"
+#include "tools/client/paint.h"
 #include "tools/status_types.h"
 
 enum { VIEW_CELL_BYTES = 48 };
@@ -17,6 +18,7 @@ enum { VIEW_CELL_BYTES = 48 };
 void view_ms(double ms, char out[VIEW_CELL_BYTES]);
 /* As view_ms, but writes "-" if the number is unknown. */
 void view_optional_ms(struct optional_number ms, char out[VIEW_CELL_BYTES]);
+enum paint_colour view_colour(enum status_severity severity);
 /* Formats the generation of the voter set: "generation 7" or "generation 0, forced". Writes "" if
  * the voters have never changed. */
 void view_generation(const struct status_generation *generation, char out[VIEW_CELL_BYTES]);

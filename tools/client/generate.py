@@ -169,12 +169,10 @@ class Generator:
             )
             for key, member in members.items()
         ]
-        key = next((key for key in KEYS if key in members), None)
-        label = f"offsetof(struct {tag}, {key})" if key else 0
         self.source += [
             "};",
             f"const struct decode_type {tag}_type = "
-            f"{{sizeof(struct {tag}), {len(members)}, {tag}_fields, {label}}};",
+            f"{{sizeof(struct {tag}), {len(members)}, {tag}_fields}};",
         ]
 
 

@@ -87,8 +87,9 @@ static bool is_shown(const struct paint *paint, enum paint_colour colour)
 static void begin(const struct paint *paint, enum paint_colour colour)
 {
 	static const char *const codes[] = {
-	    [PAINT_PLAIN] = "",         [PAINT_GOOD] = "\033[32m", [PAINT_WARN] = "\033[33m",
-	    [PAINT_BAD] = "\033[1;31m", [PAINT_HEAD] = "\033[1m",  [PAINT_CHOSEN] = "\033[7m",
+	    [PAINT_PLAIN] = "",           [PAINT_GOOD] = "\033[32m", [PAINT_WARN] = "\033[33m",
+	    [PAINT_BAD] = "\033[1;31m",   [PAINT_HEAD] = "\033[1m",  [PAINT_CHOSEN] = "\033[7m",
+	    [PAINT_PLANNED] = "\033[36m",
 	};
 
 	if (is_shown(paint, colour))

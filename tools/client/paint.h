@@ -7,7 +7,15 @@
 
 struct buffer;
 
-enum paint_colour { PAINT_PLAIN, PAINT_GOOD, PAINT_WARN, PAINT_BAD, PAINT_HEAD, PAINT_CHOSEN };
+enum paint_colour {
+	PAINT_PLAIN,
+	PAINT_GOOD,
+	PAINT_PLANNED,
+	PAINT_WARN,
+	PAINT_BAD,
+	PAINT_HEAD,
+	PAINT_CHOSEN,
+};
 
 struct paint {
 	bool has_escapes; /* the terminal understands ECMA-48 escape sequences */

@@ -45,7 +45,7 @@ int copies_overview_rows(const struct status *status)
 static void print_row(const struct status_role *role, const struct paint *paint)
 {
 	char line[LINE_BYTES] = "";
-	bool are_well = true;
+	enum status_severity worst = STATUS_SEVERITY_GOOD;
 
 	FOR_EACH (copy, role->replication.copies) {
 		const char *text = copy->text, *end = strstr(text, ": ");
@@ -53,10 +53,11 @@ static void print_row(const struct status_role *role, const struct paint *paint)
 		text_append(line, sizeof line, "%s%s %.*s", line[0] != '\0' ? "; " : "",
 		            copy->member, (int)(end != NULL ? (size_t)(end - text) : strlen(text)),
 		            text);
-		are_well &= copy_is_well(copy);
+		worst = copy->severity > worst ? copy->severity : worst;
 	}
 	paint_cell(paint, PAINT_PLAIN, role->name, NAME_WIDTH);
-	paint_rest(paint, are_well ? PAINT_PLAIN : PAINT_WARN, line, NAME_WIDTH + 1);
+	paint_rest(paint, worst == STATUS_SEVERITY_GOOD ? PAINT_PLAIN : view_colour(worst), line,
+	           NAME_WIDTH + 1);
 }
 
 void copies_print_overview(const struct status *status, const struct paint *paint)
@@ -82,8 +83,7 @@ void copies_print(const struct status_role *role, const struct paint *paint)
 	FOR_EACH (copy, role->replication.copies) {
 		paint_text(paint, "  ");
 		paint_cell(paint, PAINT_PLAIN, copy->member, NAME_WIDTH);
-		paint_rest(paint, copy_is_well(copy) ? PAINT_GOOD : PAINT_WARN, copy->text,
-		           NAME_WIDTH + 3);
+		paint_rest(paint, view_colour(copy->severity), copy->text, NAME_WIDTH + 3);
 	}
 }
 

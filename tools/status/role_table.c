@@ -12,53 +12,6 @@
 
 enum { NAME_WIDTH = 16, OWNER_WIDTH = 16, STATE_WIDTH = 11, EPOCH_WIDTH = 7, REST_BYTES = 256 };
 
-/* Returns the role's state word: "up", "starting", "stopped" (on purpose), "down" or "unknown". */
-static const char *role_state(const struct status_role *role)
-{
-	if (role->owner_unknown)
-		return "unknown";
-	if (text_is_set(role->owner))
-		return role->phase_text;
-	return role->wanted == STATUS_ROLE_WANTED_STOPPED ? "stopped" : "down";
-}
-
-static enum paint_colour state_colour(const struct status_role *role, const char *state)
-{
-	if (strcmp(state, "up") == 0)
-		return PAINT_GOOD;
-	return strcmp(state, "down") == 0 || role->owner_unknown ? PAINT_BAD : PAINT_WARN;
-}
-
-/* Lists the role's standbys: "beta, gamma", or "none: beta paused, gamma unreachable". Without a
- * quorum it is "unknown": no node here can take over, and the owner may be elsewhere. */
-static void list_standbys(const struct status_role *role, char out[REST_BYTES])
-{
-	char reasons[REST_BYTES] = "";
-
-	out[0] = '\0';
-	FOR_EACH (node, role->nodes) {
-		/* The overview gives only the name of a node that is ready. */
-		const bool is_ready =
-		    !node->is_present || (node->ready && !text_is_set(node->no_takeover));
-
-		if (strcmp(node->member, role->owner) == 0)
-			continue;
-		/* The node that would take over is a standby even if it is not ready for a planned
-		 * move. */
-		if (is_ready || strcmp(node->member, role->next) == 0)
-			text_append_item(out, REST_BYTES, ", ", node->member);
-		else
-			text_append(reasons, sizeof reasons, "%s%s %s",
-			            reasons[0] != '\0' ? ", " : "", node->member,
-			            text_or(node->reason, text_or(node->no_takeover, "?")));
-	}
-	if (role->owner_unknown)
-		(void)snprintf(out, REST_BYTES, "unknown");
-	else if (out[0] == '\0')
-		(void)snprintf(out, REST_BYTES, "none%s%.200s", reasons[0] != '\0' ? ": " : "",
-		               reasons);
-}
-
 /* How clients reach the role: "10.0.0.100/24, db.example.com", or "". */
 static void list_addresses(const struct status_role *role, char *out, size_t size)
 {
@@ -97,8 +50,7 @@ static struct role_columns fit_columns(const struct status *status, const struct
 	FOR_EACH (role, status->roles) {
 		widen(&fit.name, role->name, NAME_WIDTH);
 		widen(&fit.epoch, role->epoch_text, VIEW_CELL_BYTES - 1);
-		list_standbys(role, text);
-		widen(&fit.standby, text, REST_BYTES);
+		widen(&fit.standby, role->standby.text, REST_BYTES);
 		list_addresses(role, text, sizeof text);
 		has_addresses |= text[0] != '\0';
 	}
@@ -137,20 +89,19 @@ void role_table_print(const struct status *status, const struct paint *paint)
 	paint_cell(paint, PAINT_HEAD, "EPOCH", columns.epoch);
 	print_last_cells(&columns, PAINT_HEAD, "STANDBY", "ADDRESS", paint);
 	FOR_EACH (role, status->roles) {
-		const char *state = role_state(role);
-		char standbys[REST_BYTES], addresses[REST_BYTES], epoch[VIEW_CELL_BYTES];
+		const enum paint_colour standby = view_colour(role->standby.severity);
+		char addresses[REST_BYTES], epoch[VIEW_CELL_BYTES];
 
-		list_standbys(role, standbys);
 		list_addresses(role, addresses, sizeof addresses);
 		(void)snprintf(epoch, sizeof epoch, "%.0f", role->epoch);
 		paint_name(paint, role->name, columns.name);
 		paint_cell(paint, PAINT_PLAIN,
 		           text_or(role->owner, role->owner_unknown ? "unknown" : "-"),
 		           columns.owner);
-		paint_cell(paint, state_colour(role, state), state, STATE_WIDTH);
+		paint_cell(paint, view_colour(role->summary.severity),
+		           text_or(role->summary.state, "?"), STATE_WIDTH);
 		paint_cell(paint, PAINT_PLAIN, text_or(role->epoch_text, epoch), columns.epoch);
-		print_last_cells(&columns,
-		                 strncmp(standbys, "none", 4) == 0 ? PAINT_WARN : PAINT_PLAIN,
-		                 standbys, addresses, paint);
+		print_last_cells(&columns, standby == PAINT_GOOD ? PAINT_PLAIN : standby,
+		                 role->standby.text, addresses, paint);
 	}
 }

@@ -47,18 +47,22 @@ static const char *verdict_text(const struct status *status)
 
 static void print_title(const struct status *status, const struct paint *paint)
 {
-	const enum paint_colour colour = !status->healthy   ? PAINT_BAD
-	                                 : status->degraded ? PAINT_WARN
-	                                                    : PAINT_GOOD;
+	const bool is_planned = status->summary.severity == STATUS_SEVERITY_PLANNED;
 	char title[REST_BYTES], generation[VIEW_CELL_BYTES];
 
-	(void)snprintf(title, sizeof title, "cluster %s, seen by %s: %s", status->cluster,
-	               status->self, verdict_text(status));
-	paint_rest(paint, colour, title, 0);
+	(void)snprintf(title, sizeof title, "cluster %s, seen by %s: %s%s", status->cluster,
+	               status->self, verdict_text(status),
+	               is_planned && (status->degraded || !status->healthy) ? " (planned work)"
+	                                                                    : "");
+	paint_rest(paint, view_colour(status->summary.severity), title, 0);
 	view_generation(&status->generation, generation);
 	paint_text(paint, "%.0f of %.0f voters reachable, %.0f needed%s%s\n",
 	           status->quorum.voters_heard, status->quorum.voters_total,
 	           status->quorum.votes_needed, generation[0] != '\0' ? "; " : "", generation);
+	if (!status->summary.is_present)
+		paint_text(paint,
+		           "- the daemon still runs failoverd %s: reload it to see all states\n",
+		           status->version);
 }
 
 /* Lists the member's flags that are set, separated by spaces. */
@@ -122,11 +126,14 @@ static struct text_list sentences_of(const struct status *status, enum severity 
 	                            : status->warnings;
 }
 
-static void print_sentence(const char *text, enum severity severity, const struct paint *paint)
+static void print_sentence(const struct status *status, const char *text, enum severity severity,
+                           const struct paint *paint)
 {
 	static const enum paint_colour colours[SEVERITIES] = {PAINT_BAD, PAINT_WARN, PAINT_PLAIN};
 
-	paint_sentence(paint, colours[severity], severity == WARNINGS ? '-' : '!', text);
+	paint_sentence(paint,
+	               text_list_has(&status->planned, text) ? PAINT_PLANNED : colours[severity],
+	               severity == WARNINGS ? '-' : '!', text);
 }
 
 /* Returns whether the character can be part of a name or a path. */
@@ -173,7 +180,7 @@ static void print_sentences_about(const struct status *status, const char *name,
 		FOR_EACH (text, sentences_of(status, severity)) {
 			if (!is_about(*text, name, resources))
 				continue;
-			print_sentence(*text, severity, paint);
+			print_sentence(status, *text, severity, paint);
 			is_explained |= severity == worst;
 		}
 	}
@@ -181,7 +188,7 @@ static void print_sentences_about(const struct status *status, const char *name,
 		return;
 	paint_text(paint, "the cluster is %s\n", verdict_text(status));
 	FOR_EACH (text, reasons)
-		print_sentence(*text, worst, paint);
+		print_sentence(status, *text, worst, paint);
 }
 
 /* Prints as many sentences as there is room for, and then how many are left out. */
@@ -199,7 +206,7 @@ static void print_sentences(const struct status *status, const struct paint *pai
 				paint_text(paint, "- and %d more: failoverd status --json\n", left);
 				return;
 			}
-			print_sentence(*text, severity, paint);
+			print_sentence(status, *text, severity, paint);
 			left--;
 		}
 	}
@@ -225,7 +232,8 @@ static void describe_store(const struct status_member *member, char out[REST_BYT
 
 static void print_member(const struct status_member *member, const struct paint *paint)
 {
-	const bool is_up = turns_is_up(member);
+	const enum paint_colour colour = view_colour(member->summary.severity);
+	const enum paint_colour lack = colour == PAINT_PLANNED ? PAINT_PLANNED : PAINT_WARN;
 	char seen[VIEW_CELL_BYTES], heard[VIEW_CELL_BYTES] = "-";
 	char flags[REST_BYTES / 2], notes[REST_BYTES];
 	const int paths = (int)member->paths.count;
@@ -243,11 +251,11 @@ static void print_member(const struct status_member *member, const struct paint 
 		describe_store(member, notes);
 	paint_cell(paint, PAINT_PLAIN, member->name, MEMBER_WIDTH);
 	paint_cell(paint, PAINT_PLAIN, member->kind_text, KIND_WIDTH);
-	paint_cell(paint, is_up ? PAINT_GOOD : PAINT_BAD, member->state_text, STATE_WIDTH);
+	paint_cell(paint, colour, text_or(member->summary.state, "?"), STATE_WIDTH);
 	paint_cell(paint, PAINT_PLAIN, seen, SEEN_WIDTH);
-	paint_cell(paint, count < paths ? PAINT_WARN : PAINT_PLAIN, heard, PATHS_WIDTH);
-	paint_rest(paint, view_is_passive(member) && is_up ? PAINT_PLAIN : PAINT_WARN, notes,
-	           MEMBER_WIDTH + KIND_WIDTH + STATE_WIDTH + SEEN_WIDTH + PATHS_WIDTH + 5);
+	paint_cell(paint, count < paths ? lack : PAINT_PLAIN, heard, PATHS_WIDTH);
+	paint_rest(paint, view_is_passive(member) && turns_is_up(member) ? PAINT_PLAIN : lack,
+	           notes, MEMBER_WIDTH + KIND_WIDTH + STATE_WIDTH + SEEN_WIDTH + PATHS_WIDTH + 5);
 }
 
 static void print_members(const struct status *status, const struct paint *paint)
@@ -317,24 +325,11 @@ static void print_node(const struct status *status, const struct status_role *ro
                        const struct paint *paint)
 {
 	const bool owns = strcmp(role->owner, node->member) == 0;
-	const bool takes_over = node->ready && !text_is_set(node->no_takeover);
 	const long quarantine_ms =
 	    (long)status_member_named(&status->members, node->member)->quarantine_ms;
 	char text[TEXT_BYTES];
 
-	(void)snprintf(text, sizeof text, "%s%s",
-	               owns          ? "owner"
-	               : takes_over  ? "ready"
-	               : node->ready ? "ready for a planned move, but not for a failover"
-	                             : "not ready: ",
-	               owns || node->ready ? "" : text_or(node->reason, "?"));
-	if (text_is_set(node->detail))
-		text_append(text, sizeof text, " (%s)", node->detail);
-	if (node->failures > 0)
-		text_append(text, sizeof text, ", failed %.0f time%s", node->failures,
-		            node->failures == 1 ? "" : "s");
-	if (node->penalty.value > 0)
-		text_append(text, sizeof text, ", penalty %.0f", node->penalty.value);
+	(void)snprintf(text, sizeof text, "%s", text_or(node->summary.text, "?"));
 	if (!owns)
 		text_append(text, sizeof text, "%s",
 		            rank_of(role, node, is_later, quarantine_ms > 0));
@@ -343,9 +338,7 @@ static void print_node(const struct status *status, const struct status_role *ro
 		            (quarantine_ms + 999) / 1000);
 	paint_text(paint, "  ");
 	paint_cell(paint, PAINT_PLAIN, node->member, NAME_WIDTH);
-	paint_rest(paint,
-	           (owns || takes_over) && node->penalty.value <= 0 ? PAINT_GOOD : PAINT_WARN, text,
-	           NAME_WIDTH + 3);
+	paint_rest(paint, view_colour(node->summary.severity), text, NAME_WIDTH + 3);
 }
 
 static void print_nodes(const struct status *status, const struct status_role *role,
@@ -390,6 +383,7 @@ static void print_resource(const struct status_resource *resource, int width,
                            const struct paint *paint)
 {
 	const bool failed = strcmp(resource->state, "failed") == 0;
+	const enum paint_colour failure = resource->failure_ignored ? PAINT_PLANNED : PAINT_BAD;
 	char pid[VIEW_CELL_BYTES] = "-", restarts[VIEW_CELL_BYTES], detail[TEXT_BYTES];
 	char last[VIEW_CELL_BYTES], longest[VIEW_CELL_BYTES], stop[3 * VIEW_CELL_BYTES] = "";
 	char wait[VIEW_CELL_BYTES], action[2 * VIEW_CELL_BYTES] = "";
@@ -412,7 +406,7 @@ static void print_resource(const struct status_resource *resource, int width,
 	paint_text(paint, "  ");
 	paint_cell(paint, PAINT_PLAIN, resource->name, width);
 	paint_cell(paint, PAINT_PLAIN, resource->type, TYPE_WIDTH);
-	paint_cell(paint, failed ? PAINT_BAD : PAINT_PLAIN, resource->state, DETAIL_STATE_WIDTH);
+	paint_cell(paint, failed ? failure : PAINT_PLAIN, resource->state, DETAIL_STATE_WIDTH);
 	paint_cell(paint, PAINT_PLAIN, pid, NUMBER_WIDTH);
 	paint_cell(paint, PAINT_PLAIN, restarts, NUMBER_WIDTH);
 	paint_rest(paint, PAINT_PLAIN, detail,
@@ -447,6 +441,7 @@ static void print_resources(const struct status *status, const char *role,
 /* A resource as another member reports it. */
 struct reported {
 	const char *name, *type_or_node, *state;
+	enum status_severity severity;
 	struct optional_number since_ms;
 	const char *detail;
 };
@@ -463,15 +458,15 @@ static void print_reported_head(const char *type_or_node, int width, const struc
 
 static void print_reported(struct reported row, int width, const struct paint *paint)
 {
-	const bool failed = strcmp(row.state, "failed") == 0;
+	const enum paint_colour colour = view_colour(row.severity);
 	char since[VIEW_CELL_BYTES];
 
 	view_optional_ms(row.since_ms, since);
 	paint_text(paint, "  ");
 	paint_cell(paint, PAINT_PLAIN, row.name, width);
 	paint_cell(paint, PAINT_PLAIN, row.type_or_node, TYPE_WIDTH);
-	paint_cell(paint, failed ? PAINT_BAD : PAINT_PLAIN, text_or(row.state, "unknown"),
-	           DETAIL_STATE_WIDTH);
+	paint_cell(paint, colour == PAINT_GOOD ? PAINT_PLAIN : colour,
+	           text_or(row.state, "unknown"), DETAIL_STATE_WIDTH);
 	paint_cell(paint, PAINT_PLAIN, since, NUMBER_WIDTH);
 	paint_rest(paint, PAINT_PLAIN, row.detail,
 	           width + TYPE_WIDTH + DETAIL_STATE_WIDTH + NUMBER_WIDTH + 6);
@@ -483,12 +478,11 @@ static void print_resources_of_owner(const struct status_role *role, const struc
 
 	FOR_EACH (item, role->resources)
 		widen(&width, item->name);
-	paint_text(paint, "\nresources on %s, as reported by that node\n",
-	           text_or(role->owner, "?"));
+	paint_text(paint, "\nresources on %s, as reported by that node\n", role->owner);
 	print_reported_head("TYPE", width, paint);
 	FOR_EACH (item, role->resources)
 		print_reported((struct reported){item->name, item->type, item->state,
-		                                 item->since_ms, item->detail},
+		                                 item->severity, item->since_ms, item->detail},
 		               width, paint);
 }
 
@@ -502,7 +496,7 @@ static void print_instances(const struct status_role *role, const struct paint *
 	print_reported_head("NODE", width, paint);
 	FOR_EACH (item, role->instances)
 		print_reported((struct reported){item->name, item->member, item->state,
-		                                 item->since_ms, item->detail},
+		                                 item->severity, item->since_ms, item->detail},
 		               width, paint);
 }
 
@@ -579,7 +573,8 @@ static void print_role(const struct status *status, const struct status_role *ro
 	print_nodes(status, role, paint);
 	copies_print(role, paint);
 	print_resources(status, role->name, paint);
-	if (role->resources.count > 0 && strcmp(role->owner, status->self) != 0)
+	if (role->resources.count > 0 && text_is_set(role->owner) &&
+	    strcmp(role->owner, status->self) != 0)
 		print_resources_of_owner(role, paint);
 	if (role->instances.count > 0)
 		print_instances(role, paint);

@@ -32,11 +32,19 @@ static void record(const struct runner *runner, uint8_t role, struct resource_ch
 		runner->hooks.changed(runner->hooks.context, &change);
 }
 
+static bool is_maintained(const struct runner *runner, uint8_t role, uint16_t index)
+{
+	return instant_before(platform_now(),
+	                      instant_later(instance_at(runner, index)->now.maintenance_until,
+	                                    role_at(runner, role)->maintenance_until));
+}
+
 static void record_resource(const struct runner *runner, uint8_t role, uint16_t index,
                             struct resource_change change)
 {
 	change.resource = name_at(runner, index);
 	change.is_optional = !roles_have(instance_at(runner, index)->critical_for, role);
+	change.is_maintained = is_maintained(runner, role, index);
 	record(runner, role, change);
 }
 
@@ -149,9 +157,7 @@ static void record_interruption(const struct runner *runner, uint8_t r, const st
 	char text[MESSAGE_BYTES];
 	struct resource_change change = {
 	    .kind = CHANGE_INTERRUPTED, .resource = name, .reason = "failed", .text = text};
-	change.is_maintained = instant_before(
-	    platform_now(), instant_later(instance_at(runner, index)->now.maintenance_until,
-	                                  role_at(runner, r)->maintenance_until));
+	change.is_maintained = is_maintained(runner, r, index);
 	if (instance_is_left_alone(runner, index) && resource->manual_stop.since.ns != 0) {
 		change.reason = "stopped";
 		why = resource->manual_stop.is_paused ? "paused by " : "stopped by ";

@@ -417,7 +417,7 @@ def test_a_move_waits_while_its_target_catches_up(pair):
     pair.lag_behind()
     behind = r"catching up, \d+\.\ds and 50 kB behind"
     status = pair.shows(
-        w1, f"web: the replicated data on beta is {behind}(?s:.*)none: beta catching-up", "status"
+        w1, f"web: the replicated data on beta is {behind}(?s:.*)none: beta catching up", "status"
     )
     assert status.returncode == DEGRADED
     assert re.search(f"web: down: beta is {behind}", w1.ask("what-if", "alpha").stdout)

@@ -275,6 +275,7 @@ def test_a_reload_does_not_change_the_status(eventful, name):
 def test_a_reload_does_not_change_the_status_of_a_member_that_was_shut_down(cluster):
     alpha = cluster.start().owned("alpha").alpha
     cluster.beta.end()
-    until(lambda: "beta was shut down" in str(alpha.status()), "alpha no longer hears beta")
+    until(lambda: "beta was shut down" in str(alpha.status()), "alpha knows of it")
+    until(lambda: not alpha.status()["members"][1]["paths"][0]["heard"], "it no longer hears beta")
     until(lambda: not named(alpha.status()["members"], "beta")["version"], "its reports expire")
     assert_same_after_reload(alpha)
