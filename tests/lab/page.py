@@ -19,18 +19,23 @@ class Administrator:
         self.page = page
 
     def offered(self, subject):
-        """The names of the actions in the menu of the subject, or among the header's buttons."""
+        """The names of the actions that can be chosen for the subject."""
+        return [name for name, reason in self.actions(subject).items() if reason is None]
+
+    def actions(self, subject):
+        """Maps each action in the menu of the subject, or among the header's buttons, to the reason
+        why it is disabled, or to None."""
         page, button = self.page, f"{subject} [data-menu]"
         has_menu = page.text(button) is not None
         if has_menu:
             page.click(button)
-        names = page.value(
+        pairs = page.value(
             f"[...{page.find(subject)}.querySelectorAll('[data-action]')]"
-            ".map(one => one.dataset.action)"
+            ".map(one => [one.dataset.action, one.ariaDisabled && one.lastChild.innerText])"
         )
         if has_menu:
             page.press("Escape", 27)
-        return names
+        return dict(pairs)
 
     def choose(self, subject, action):
         if subject != CLUSTER:

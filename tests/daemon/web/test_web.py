@@ -510,7 +510,7 @@ def test_the_copies_of_replicated_data_are_in_the_metrics_and_on_the_dashboard(c
             page.until("document.body?.innerText.includes('copy on beta: in sync')")
             pair.cut_power(cluster.beta)
             page.until("document.body.innerText.includes('copy on beta: stale since')")
-            assert page.text("[data-role=web] .standby") == "none"
+            assert page.text("[data-role=web] .standby") == "none: beta unreachable"
             assert page.complaints == []
         # A copy is shown as stale before a majority is known to have stored that.
         until(

@@ -5,6 +5,7 @@
 // An action has a `name`, a `verb` for its buttons, and these functions of its subject, which is a
 // role, a resource, a member or the status: `applies`, `title`, optionally `fields` and a `preface`
 // to its dry run, and `words`, which also gets the values of the fields.
+// Where `blocked` returns a reason, the menu shows the action with that reason, but disabled.
 // An action with `isQuery` changes nothing, and runs at once.
 // Any other runs with --dry-run first, and with --wait afterwards if it `waits`.
 // Where `question` returns a text for those values, that text takes the place of the dry run.
@@ -24,12 +25,12 @@ function option(name, value) {
 
 // --- maintenance of a role, a resource or the cluster
 
-function maintenanceActions({ isActive, canBegin, word, name }) {
+function maintenanceActions({ isActive, canBegin, blocked, word, name }) {
 	const lengths = [["10m", "10 minutes"], ["30m", "30 minutes"], ["1h", "1 hour"],
 		["4h", "4 hours"]];
 	return [{
 		name: "maintenance", verb: "Begin maintenance",
-		applies: subject => !isActive(subject) && canBegin(subject),
+		applies: subject => !isActive(subject) && canBegin(subject), blocked,
 		title: subject => `Begin a maintenance of ${name(subject)}`,
 		fields: () => [
 			{ name: "length", title: "For", value: "30m",
@@ -44,9 +45,9 @@ function maintenanceActions({ isActive, canBegin, word, name }) {
 	}];
 }
 
-function ownMaintenanceActions(canBegin) {
+function ownMaintenanceActions(canBegin, blocked) {
 	return maintenanceActions({
-		isActive: subject => subject.maintenance_ms !== null, canBegin,
+		isActive: subject => subject.maintenance_ms !== null, canBegin, blocked,
 		word: subject => subject.name, name: subject => subject.name,
 	});
 }
@@ -71,48 +72,42 @@ function targetField(role) {
 	return {
 		name: "target", title: "Move to", value: ready.includes(role.next) ? role.next : ready[0],
 		choices: role.nodes.map(node => ({
-			value: node.member, text: `${node.member} (${nodeState(node, role)[1]})`,
+			value: node.member, text: `${node.member} (${node.summary.text})`,
 			isDisabled: !ready.includes(node.member),
 		})),
 	};
 }
 
-function hasSomethingToClear(role) {
-	const isQuarantined = node =>
-		state.status.members.some(one => one.name === node.member && one.quarantine_ms > 0);
-	return role.nodes.some(node => node.failures > 0 || isQuarantined(node)) ||
-		[...role.resources, ...role.instances || []].some(one => one.state === "failed") ||
-		role.replication?.copies.some(copy => copy.kept_aside);
-}
-
-function isOwned(role) {
-	return Boolean(role.owner) && role.wanted === "started" && !role.planned;
+// A stopped role can only be started, and its menu says so at the place of Move.
+function isWanted(role) {
+	return role.wanted === "started";
 }
 
 const ROLE_ACTIONS = [
-	simpleAction("move", "Move", role => hasQuorum() && isOwned(role) && !role.with &&
-		targetsOf(role).some(node => node.ready), {
-		waits: true, fields: role => [targetField(role)],
+	simpleAction("move", "Move", () => true, {
+		blocked: role => role.blocked.move, waits: true, fields: role => [targetField(role)],
 		preface: () => "These roles would stop, and start again on these nodes",
 		words: (role, { target }) => ["move", role.name, target],
 	}),
-	simpleAction("start", "Start", role => hasQuorum() && role.wanted === "stopped",
-		{ waits: true }),
-	simpleAction("restart", "Restart", role => isOwned(role) && role.phase !== "stopping"),
-	simpleAction("clear", "Clear failures", hasSomethingToClear,
+	simpleAction("start", "Start", role => !isWanted(role),
+		{ blocked: role => role.blocked.start, waits: true }),
+	simpleAction("restart", "Restart", isWanted, { blocked: role => role.blocked.restart }),
+	simpleAction("clear", "Clear failures", role => !role.blocked.clear,
 		{ title: role => `Clear the failures of ${role.name}` }),
-	...ownMaintenanceActions(isOwned),
-	simpleAction("stop", "Stop", role => hasQuorum() && role.wanted === "started",
-		{ waits: true, isDanger: true }),
+	...ownMaintenanceActions(isWanted, role => role.blocked.maintenance),
+	simpleAction("stop", "Stop", isWanted,
+		{ blocked: role => role.blocked.stop, waits: true, isDanger: true }),
 ];
 
 // A role hides a resource of the same name from the commands.
 function isOperable(resource) {
-	return isOwned(resource.role) && !knownRoles().some(role => role.name === resource.name);
+	return isWanted(resource.role) && !knownRoles().some(role => role.name === resource.name);
 }
 
-const RESOURCE_ACTIONS = [simpleAction("restart", "Restart", isOperable),
-	...ownMaintenanceActions(isOperable)];
+const RESOURCE_ACTIONS = [
+	simpleAction("restart", "Restart", isOperable, { blocked: one => one.role.blocked.restart }),
+	...ownMaintenanceActions(isOperable, one => one.role.blocked.maintenance),
+];
 
 // --- members and the cluster
 

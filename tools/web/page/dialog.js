@@ -86,7 +86,9 @@ function refresh(dialog) {
 	if (!subject)
 		return false;
 	Object.assign(dialog, { subject, fields: dialog.action.fields?.(subject) || [] });
-	return dialog.action.applies(subject) && dialog.fields.every(({ name, choices }) =>
+	if (!dialog.action.applies(subject) || dialog.action.blocked?.(subject))
+		return false;
+	return dialog.fields.every(({ name, choices }) =>
 		!choices || choices.some(one => one.value === dialog.values[name] && !one.isDisabled));
 }
 

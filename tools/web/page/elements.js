@@ -22,6 +22,9 @@ function present(children) {
 	return children.flat(Infinity).filter(child => child || child === 0);
 }
 
+// Once the user has changed a control, it no longer follows these attributes, only the properties.
+const LIVE_PROPERTIES = ["value", "checked", "selected"];
+
 function setProperties(node, properties) {
 	const before = node.properties || {};
 	for (const name of Object.keys({ ...before, ...properties })) {
@@ -30,6 +33,8 @@ function setProperties(node, properties) {
 			continue;
 		if (name.startsWith("on"))
 			node[name] = value || null;
+		else if (LIVE_PROPERTIES.includes(name))
+			node[name] = value;
 		else if (value === false)
 			node.removeAttribute(name);
 		else
@@ -68,8 +73,9 @@ function patch(parent, ...descriptions) {
 		} else if (node.data !== String(child)) {
 			node.data = child;
 		}
-		if (node === next)
-			next = next.nextSibling;
+		// An element that is moved loses the focus, so the others are moved around that one.
+		if (node === next || node.contains(document.activeElement))
+			next = node.nextSibling;
 		else
 			parent.insertBefore(node, next);
 	}

@@ -16,7 +16,10 @@ function isUncertain(outage) {
 		knownRoles().some(role => role.name === outage.role && role.owner_unknown);
 }
 
+// Without a recorded cause, nobody knows whether the outage was planned.
 function outageTone(outage) {
+	if (outage.recorded === false && !outage.planned && !isUncertain(outage))
+		return "soft";
 	return outage.planned ? "info" : isUncertain(outage) ? "warn" : "bad";
 }
 
@@ -71,6 +74,10 @@ function viewOutage(outage) {
 		state.opened.has(name) && viewWhy(outage));
 }
 
+function isOutageInUse(outage) {
+	return document.activeElement?.closest(".outage")?.id === outageName(outage);
+}
+
 // Only the journal of the node that gave a role up says when and why it did.
 function viewMissingJournals() {
 	const missing = state.status.members.filter(member => !isReachable(member));
@@ -96,16 +103,12 @@ function viewOutages() {
 		viewMissingJournals(),
 		shown.length > 0 ?
 			[viewLanes(shown, end - period, end),
-				shortList("outages", "ol", shown, 5, viewOutage)] :
+				shortList("outages", "ol", shown, 5, viewOutage, isOutageInUse)] :
 			!state.outagesError && h("p.empty", null, "The journals show no outage."));
 }
 
-// Many lines have the level "warning" only so that every log keeps them, such as an acquisition.
-const FAILURES = new RegExp("failed|lost|refused|fails|stalled|interrupted|unfit|unable|unowned|" +
-	"stray$|may-run|lease-over|copy-stale|one-way|quarantined");
-
 function viewChange(entry) {
-	const isFailure = !entry.planned && (entry.level === "error" || FAILURES.test(entry.event));
+	const isFailure = entry.severity === "problem";
 	return h("li", { key: entry.sequence, class: isFailure && "bad" },
 		h("time", null, moment(entry.unix_ms)),
 		h("span", null, isFailure && icon("bad"), entry.text,

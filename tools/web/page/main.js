@@ -77,7 +77,7 @@ function placement(status) {
 function basisOfQuestions(status) {
 	return [placement(status), status.roles.map(role => [role.next, role.maintenance_ms !== null,
 		role.nodes.map(node => node.ready), role.replication?.copies.map(copy => copy.state),
-		role.resources.map(resource => resource.maintenance_ms !== null)])];
+		role.blocked, role.resources.map(resource => resource.maintenance_ms !== null)])];
 }
 
 // A restart in place may be over between two documents, and then shows only in a resource's age.
@@ -87,6 +87,9 @@ function basisOfOutages(status) {
 }
 
 function takeStatus(status) {
+	if (!status.summary)
+		throw new Loss(`The daemon of this host still runs failoverd ${status.version}`,
+			"Reload it to finish the upgrade.");
 	const before = state.connection === "live" && state.status;
 	const hasChanged = basis =>
 		!before || JSON.stringify(basis(status)) !== JSON.stringify(basis(before));
@@ -111,11 +114,16 @@ function watchUntilLost() {
 			timer = setTimeout(resolve, SILENCE_MS, silence);
 		};
 		expect();
+		const fail = error =>
+			resolve(error instanceof Loss ? error : new Loss(silence.title, error.message));
 		backend.watch(status => {
 			expect();
-			takeStatus(status);
-		}, controller.signal).then(() => resolve(silence), error =>
-			resolve(error instanceof Loss ? error : new Loss(silence.title, error.message)));
+			try {
+				takeStatus(status);
+			} catch (error) {
+				fail(error);
+			}
+		}, controller.signal).then(() => resolve(silence), fail);
 	}).finally(() => controller.abort());
 }
 
@@ -129,6 +137,7 @@ async function follow() {
 }
 
 PREFERS_DARK.addEventListener("change", draw);
+NARROW.addEventListener("change", draw);
 addEventListener("pointerdown", event => {
 	if (state.menu && !event.target.closest(".menu"))
 		change({ menu: null });

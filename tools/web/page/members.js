@@ -1,30 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The members side by side, each with the roles that it runs.
 
-const MEMBER_STATES = {
-	"silent": "Unreachable", "never-heard": "Never heard", "one-way": "Does not hear this member",
-};
-
-// The first row that applies gives the tone and the text of a reachable member.
-const MEMBER_CONDITIONS = [
-	[member => member.disk_fails, "warn", "Cannot write its state"],
-	[member => member.leaving, "info", "Shutting down"],
-	[member => member.relearning || member.abstaining, "warn", "Does not vote yet"],
-	[member => member.quarantine_ms > 0, "warn", "In quarantine"],
-	[member => member.paths.some(path => !path.heard) && member.state !== "self", "warn",
-		"A network is silent"],
-	[member => member.config_differs, "warn", "Has another configuration"],
-	[member => member.paused, "info", "Paused"],
-	[() => true, "good", "Up"],
-];
-
-function memberState(member) {
-	if (isReachable(member))
-		return MEMBER_CONDITIONS.find(([applies]) => applies(member)).slice(1);
-	return member.leaving ? ["warn", "Shut down"] :
-		["bad", MEMBER_STATES[member.state] || member.state];
-}
-
 // --- round trips
 
 const SAMPLES = 120, PLOT_HEIGHT = 24;
@@ -70,23 +46,36 @@ function viewMemberDetails(member) {
 		viewRoundTrips(state.trips.get(member.name)));
 }
 
-function viewChips(roles) {
+// The chips stand above the table of roles, and must not push it off a small screen.
+const NARROW = matchMedia("(max-width: 40rem)");
+const MANY_MEMBERS = 6;
+
+function chipLimit() {
+	if (!NARROW.matches)
+		return 12;
+	return state.status.members.length > MANY_MEMBERS ? 1 : 2;
+}
+
+// `name` is unique in the page.
+function viewChips(name, roles) {
 	const show = role => () => {
 		state.opened.add("roles").add(`role ${role.name}`);
 		change({ filter: "" });
 		document.querySelector(`[data-role="${CSS.escape(role.name)}"] .expander`).focus();
 	};
-	return h("ul.chips", null, roles.map(role => {
-		const [tone, text] = roleState(role);
+	const limit = chipLimit();
+	const [shown, more] = shorten(name, roles.length > limit ? byUrgency(roles) : roles, limit);
+	return h("ul.chips", null, shown.map(role => {
+		const [tone, text] = look(role.summary);
 		return h("li", { key: role.name }, h("button.chip", {
-			class: tone, tabindex: "-1", title: text, onclick: show(role),
+			class: tone, tabindex: "-1", title: `${role.name}: ${text}`, onclick: show(role),
 		}, tone !== "good" && icon(tone), role.name));
-	}));
+	}), more && h("li.more", null, more));
 }
 
 function viewMember(member) {
 	const name = `member ${member.name}`;
-	const [tone, text] = memberState(member);
+	const [tone, text] = look(member.summary);
 	const roles = knownRoles().filter(role => role.owner === member.name);
 	const isWitness = member.kind === "witness";
 	const notes = [member.state === "self" && "this host", !member.votes && "no vote"];
@@ -97,7 +86,7 @@ function viewMember(member) {
 			menu(name, offered(MEMBER_ACTIONS, member), member)),
 		h("p", null, label(tone, [text,
 			notes.filter(Boolean).map(note => h("span.soft", null, ` · ${note}`))])),
-		roles.length > 0 ? viewChips(roles) : h("p.soft.idle", null, idle),
+		roles.length > 0 ? viewChips(`chips ${name}`, roles) : h("p.soft.idle", null, idle),
 		state.opened.has(name) && viewMemberDetails(member));
 }
 
@@ -107,6 +96,7 @@ function viewMembers() {
 	return h("section", { "aria-label": "Members" },
 		ownerless.length > 0 && h("div.ownerless", { id: "ownerless" }, h("span.soft", null,
 			ownerless.some(role => role.owner_unknown) ? "No known owner" : "Not running"),
-		viewChips(ownerless)),
-		h("ul.members", { class: members.length > 6 && "many" }, members.map(viewMember)));
+		viewChips("ownerless", ownerless)),
+		h("ul.members", { class: members.length > MANY_MEMBERS && "many" },
+			members.map(viewMember)));
 }

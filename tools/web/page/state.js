@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Everything that the page shows. Code that changes this state calls draw() afterwards.
+// Everything that the page shows. Code that changes this state calls draw() afterwards. The daemon
+// decides the state, the severity and the words for each part of the cluster; the page only draws.
 
 const state = {
 	// "connecting", "live" or "lost". While the connection is lost, `status` is the last one known.
@@ -36,6 +37,11 @@ function toggle(name) {
 // A member also votes for roles that are not in its own configuration, and knows no name for them.
 function knownRoles() {
 	return state.status.roles.filter(role => role.configured);
+}
+
+// Roles of equal urgency keep the order of the configuration.
+function byUrgency(roles) {
+	return [...roles].sort((a, b) => b.urgency - a.urgency);
 }
 
 function isReachable(member) {

@@ -1,25 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The top of the page: the verdict, the actions on the whole cluster, and what needs attention.
 
-// What planned work causes is still shown, but it does not count as a failure.
-function sentencesOf(status) {
-	const unplanned = (list, tone) => list.filter(text => !status.planned.includes(text))
-		.map(text => [tone, text]);
-	return [...unplanned(status.problems, "bad"), ...unplanned(status.risks, "warn"),
-		...status.planned.map(text => ["info", text]), ...unplanned(status.warnings, "soft")];
-}
-
 // Returns a tone and a text.
 function verdict() {
 	if (state.connection !== "live")
 		return ["soft", state.connection === "lost" ? "Unknown" : "Connecting"];
-	const [tone] = sentencesOf(state.status)[0] || [];
-	const risk = state.status.single_point_of_failure ?
-		"One more failure would be an outage" : "Degraded";
-	const text = { bad: "Not healthy", warn: risk, info: "Planned work" }[tone];
-	if (text)
-		return [tone, text];
-	return knownRoles().some(role => role.planned) ? ["info", "Planned work"] : ["good", "Healthy"];
+	return look(state.status.summary);
 }
 
 function viewHeader() {
@@ -55,9 +41,10 @@ function viewNotice() {
 }
 
 function viewSentences() {
-	const sentences = sentencesOf(state.status);
-	return sentences.length > 0 && h("section.alert.list", {
-		class: sentences[0][0], "aria-label": "What needs attention",
-	}, shortList("sentences", "ul", sentences, 4, ([tone, text]) =>
-		h("li", { key: text, "data-tone": tone }, icon(tone), h("span", null, text))));
+	const { findings } = state.status;
+	return findings.length > 0 && h("section.alert.list", {
+		class: TONES[findings[0].severity], "aria-label": "What needs attention",
+	}, shortList("sentences", "ul", findings, 4, ({ severity, text }) =>
+		h("li", { key: text, "data-tone": TONES[severity] }, icon(TONES[severity]),
+			h("span", null, text))));
 }

@@ -2,6 +2,9 @@
 // Small parts that several sections of the page use. A tone is "good", "info", "warn", "bad" or
 // "soft". Each has its own shape as well as its own colour, so colour never says anything alone.
 
+// The tone of each severity of failoverd-status(5).
+const TONES = { neutral: "soft", good: "good", planned: "info", risk: "warn", problem: "bad" };
+
 const CIRCLE = "M8 1.2a6.8 6.8 0 1 0 .01 0z";
 const SHAPES = {
 	good: `${CIRCLE}M5 8.2l2 2 4-4.2`,
@@ -24,23 +27,33 @@ function label(tone, text) {
 	return h("span.label", { class: tone }, icon(tone), h("span", null, text));
 }
 
+function capitalized(text) {
+	return text.charAt(0).toUpperCase() + text.slice(1);
+}
+
+// Returns the tone and the text for a summary of the daemon.
+function look(summary) {
+	return [TONES[summary.severity], capitalized(summary.text)];
+}
+
 function expander(name, ...content) {
 	return h("button.expander", {
 		"aria-expanded": String(state.opened.has(name)), onclick: () => toggle(name),
 	}, icon("arrow"), content);
 }
 
-// Returns the first `limit` items, unless the user wants all, and a button for that choice.
-function shorten(name, items, limit) {
+// Returns the first `limit` items, unless the user wants all, and a button for that choice. An item
+// that `isInUse` stays, wherever the list has moved it.
+function shorten(name, items, limit, isInUse = () => false) {
 	const isLong = items.length > limit + 1;
 	const isWhole = !isLong || state.opened.has(name);
-	return [isWhole ? items : items.slice(0, limit),
-		isLong && h("button.link", { key: name, onclick: () => toggle(name) },
-			isWhole ? "Show fewer" : `Show ${items.length - limit} more`)];
+	const shown = items.filter((item, i) => isWhole || i < limit || isInUse(item));
+	return [shown, isLong && h("button.link", { key: name, onclick: () => toggle(name) },
+		isWhole ? "Show fewer" : `Show ${items.length - shown.length} more`)];
 }
 
-function shortList(name, tag, items, limit, view) {
-	const [shown, button] = shorten(name, items, limit);
+function shortList(name, tag, items, limit, view, isInUse) {
+	const [shown, button] = shorten(name, items, limit, isInUse);
 	return [h(tag, { id: name }, shown.map(view)), button];
 }
 
@@ -65,7 +78,8 @@ function moveInMenu(event) {
 	}
 }
 
-// Offers the actions that apply to `subject`; `name` is unique in the page.
+// Offers the actions that apply to `subject`; `name` is unique in the page. An action that is blocked
+// stays in its place and says why. It can still get the focus, so that the reason is read out.
 function menu(name, actions, subject) {
 	const isOpen = state.menu === name;
 	const open = event => {
@@ -77,15 +91,20 @@ function menu(name, actions, subject) {
 		event.currentTarget.parentNode.previousSibling.focus();
 		openDialog(action, subject);
 	};
+	const item = action => {
+		const reason = action.blocked?.(subject);
+		return h("button", {
+			key: action.name, role: "menuitem", tabindex: "-1", "data-action": action.name,
+			"aria-disabled": reason && "true", class: action.isDanger && !reason && "bad",
+			onclick: !reason && choose(action),
+		}, action.verb, reason && h("span.soft", null, capitalized(reason)));
+	};
 	return actions.length > 0 && h("div.menu", { onkeydown: moveInMenu },
 		h("button.plain", {
 			"data-menu": true, "aria-haspopup": "menu", "aria-expanded": String(isOpen),
 			"aria-label": `Actions for ${subject.name}`, onclick: open,
 		}, icon("more")),
-		isOpen && h("div", { role: "menu" }, actions.map(action => h("button", {
-			key: action.name, role: "menuitem", tabindex: "-1", "data-action": action.name,
-			class: action.isDanger && "bad", onclick: choose(action),
-		}, action.verb))));
+		isOpen && h("div", { role: "menu" }, actions.map(item)));
 }
 
 // --- numbers and times

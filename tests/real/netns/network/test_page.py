@@ -123,9 +123,6 @@ def test_planned_work_on_a_database_and_its_follower_raises_no_alarm(make, tmp_p
         cluster.must("w1", "stop", "db", "--wait")
         page.until(f"!{page.find('.member .chip')}")
         stopped = page.text(WEB)
-        # The page rarely sees the moment in which a node holds the role to record the `start`.
-        held = {"owner": "alpha", "phase": "down", "wanted": "stopped", "nodes": []}
-        assert page.value(f"roleState({held})") == ["soft", "Stopped"]
         cluster.must("w1", "start", "db", "--wait")
         admin.sees_all_well("alpha")
         assert page.value("[...alarms]") == []
