@@ -53,7 +53,10 @@ def test_the_user_of_the_unit_goes_back_from_a_mistyped_option(web):
         assert web.show("alpha", "ActiveState") == "active"
         assert container.must("cat", f"{file}.applied") == text
         assert "the same configuration" in container.must(PROGRAM, "config", "diff", "beta")
-        web.wait_log("alpha", "role web failed on alpha: resource app")
+        web.wait_for(
+            lambda: "web failed on alpha: resource app" in container.must("journalctl", "-u", UNIT),
+            "the log names the cause",
+        )
     finally:
         container.must("tee", file, text=text)
     web.settle()

@@ -111,21 +111,23 @@ def test_a_reload_does_what_was_foretold(web, edit, becomes):
 
 
 @pytest.mark.parametrize(
-    "name, mistake",
+    "cause, mistake",
     [
-        ("extra", {"type": "vip", "address": EXTRA, "interface": "eth7"}),
-        ("way", {"type": "route", "route": "10.97.0.0/16 via 10.55.0.1"}),
+        ("interface eth7", {"type": "vip", "address": EXTRA, "interface": "eth7"}),
+        ("resource extra", {"type": "route", "route": "10.97.0.0/16 via 10.55.0.1"}),
     ],
     ids=["address", "route"],
 )
-def test_a_reload_goes_back_from_a_mistake_in_the_network(make, name, mistake):
+def test_a_reload_goes_back_from_a_mistake_in_the_network(make, cause, mistake):
     cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
-    cluster.roles[0].resources[name] = mistake
+    cluster.roles[0].resources["extra"] = mistake
     cluster.write_configuration("alpha")
+    file = cluster.members["alpha"].directory / "failoverd.ini"
+    file.write_text(file.read_text().replace("user = root\n", ""))  # A route has no user.
 
     code, _, text = cluster.command("alpha", "reload")
 
-    assert code == 1 and name in text and "the roles are up again" in text, text
+    assert code == 1 and cause in text and "the roles are up again" in text, text
     assert cluster.status("alpha").role("web")["phase"] == "up"
     assert "the same configuration" in cluster.must("alpha", "config", "diff", "beta")
 
