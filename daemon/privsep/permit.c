@@ -19,6 +19,8 @@
 static const struct {
 	const char *name, *characters;
 } reason_variables[] = {
+    {"FAILOVERD_CAUSE", WORD},
+    {"FAILOVERD_CAUSE_TEXT", NULL},
     {"FAILOVERD_CLUSTER", WORD},
     {"FAILOVERD_DATA_ID", WORD},
     {"FAILOVERD_EPOCH", NUMBER},
