@@ -14,9 +14,17 @@ import time
 import pytest
 
 from daemon.web.test_web import Web
-from lab.loopback import DONE, until
+from lab.loopback import DONE, USER, until
 
 BY_USER = f"by {getpass.getuser()}"
+SLOW_TO_STOP = f"""[role mail]
+nodes = alpha, beta
+resources = post
+[resource post]
+type = script
+start = /bin/true
+stop = /bin/sleep 0.4
+{USER}"""
 
 
 def must(member, *words):
@@ -39,7 +47,8 @@ def outage_of_console(member):
     web = Web(member)
     try:
         until(lambda: web.get("/outages")[0] == 200, "the page is served")
-        return json.loads(web.get("/outages")[1])["outages"][0]
+        outages = json.loads(web.get("/outages")[1])["outages"]
+        return next(outage for outage in outages if outage["role"] == "web")
     finally:
         web.process.terminate()
         web.process.communicate()
@@ -64,6 +73,8 @@ def test_a_stop_stays_the_cause_when_its_owner_is_drained_and_shut_down(cluster)
 
 
 def test_a_drain_that_was_resumed_elsewhere_is_not_blamed_for_a_shutdown(cluster):
+    """The role is up on beta before alpha says that it leaves, because another role holds it up."""
+    cluster.config.write_text(cluster.configuration + SLOW_TO_STOP)
     cluster.start().owned("alpha").all_ready()
     must(cluster.beta, "drain", "alpha", "--keep-roles")
     must(cluster.alpha, "resume", "alpha")

@@ -110,7 +110,7 @@ def test_the_story_of_each_fault(fault, tmp_path):
     [
         ("move", r'alpha logged "releasing at epoch 1: moved by an operator; next is beta"'),
         ("isolation", r'beta logged "lease expired at epoch 2: no quorum for '),
-        ("power-off", r'alpha logged ".* the host had lost power, crashed or been reset"'),
+        ("power-off", r'alpha logged ".* lost its power, crashed or was reset"'),
         ("freeze", r'beta logged "alpha is unreachable: '),
     ],
 )
