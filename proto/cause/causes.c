@@ -199,6 +199,14 @@ static void note_return(struct causes *causes, uint8_t sender, const struct hear
 			renew(causes, &causes->held[r][i]);
 }
 
+/* A record beyond the known epochs would pass for the last change for good. But after a reboot, the
+ * owner's journal may be all that is left of its epoch. */
+static bool is_plausible(const struct member *m, uint8_t sender, const struct cause *cause)
+{
+	return cause->epoch <= m->roles[cause->role].voter.seen ||
+	       (cause->owner == sender && cause_row(cause->code)->origin == ORIGIN_RECALLED);
+}
+
 void causes_hear(struct causes *causes, uint8_t sender, const struct heartbeat *page)
 {
 	const struct member *m = causes->member;
@@ -209,9 +217,8 @@ void causes_hear(struct causes *causes, uint8_t sender, const struct heartbeat *
 		return;
 	note_return(causes, sender, page);
 	while (reader.left > 0 && !reader.truncated) {
-		/* A record beyond the known epochs would pass for the last change for good. */
 		if (cause_get(&reader, m->setup, m->now, &cause) && cause.code != CAUSE_UNKNOWN &&
-		    cause.epoch <= m->roles[cause.role].voter.seen)
+		    is_plausible(m, sender, &cause))
 			(void)store(causes, &cause, &causes->peers[sender].full_at);
 	}
 }

@@ -249,8 +249,9 @@ bool causes_votes_were_late(const struct member *m, uint8_t role, uint64_t epoch
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		struct vote_view vote;
 
+		/* A voter that has rebooted reports an old vote from its disk. */
 		if (p == m->setup->self || !voters_contain(&m->voters, m->setup->members[p].id) ||
-		    !member_view_vote(m, role, epoch, p, &vote))
+		    m->peers[p].abstaining || !member_view_vote(m, role, epoch, p, &vote))
 			continue;
 		voting += vote.age.ns < half ? 1 : 0;
 		is_late |= vote.took.ns > half;
@@ -328,6 +329,18 @@ static void describe_voters(const struct causes *causes, struct cause *cause, st
 	             own_name(causes));
 }
 
+/* A daemon that has just started reports the last vote of the one before it, which looks late. */
+static bool has_new_peer(const struct causes *causes)
+{
+	const struct member *m = causes->member;
+
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (causes->peers[p].incarnation != 0 &&
+		    instant_since(m->now, causes->peers[p].since).ns < m->timing.lease.ns)
+			return true;
+	return false;
+}
+
 /* Votes also look late to a process that was not running when they arrived. */
 static void describe_late_votes(const struct causes *causes, struct cause *cause)
 {
@@ -360,8 +373,9 @@ static void describe_expiry(const struct causes *causes, struct cause *cause,
 		set_code(cause, CAUSE_STALLED);
 		cause_append(cause, "the role's resources on %s stopped responding",
 		             own_name(causes));
-	} else if (is_inherited || (causes->host.last_exit == EXIT_WAS_KILL &&
-	                            instant_reached(m->started_at, half))) {
+	} else if (is_inherited || peers_are_expected(m, m->now) ||
+	           (causes->host.last_exit == EXIT_WAS_KILL &&
+	            instant_reached(m->started_at, half))) {
 		describe_exit(causes, cause);
 	} else if (instant_reached(causes->frozen_at, half)) {
 		describe_freeze(causes, cause, &causes->frozen);
@@ -370,7 +384,7 @@ static void describe_expiry(const struct causes *causes, struct cause *cause,
 		cause_append(cause,
 		             "the lease of %s ended early, because of a later owner or new voters",
 		             own_name(causes));
-	} else if (causes_votes_were_late(m, cause->role, cause->epoch)) {
+	} else if (causes_votes_were_late(m, cause->role, cause->epoch) && !has_new_peer(causes)) {
 		describe_late_votes(causes, cause);
 	} else {
 		describe_voters(causes, cause, half);
@@ -652,20 +666,34 @@ static void take_decision(struct causes *causes, const struct decision *decision
 		take_role_decision(causes, r, decision);
 }
 
+static bool is_resumed_release(const struct causes *causes, uint8_t r)
+{
+	const struct claim *claim = &causes->member->roles[r].claim;
+
+	return claim->state == CLAIM_RELEASING && claim->policy.is_resumed && !claim->forced &&
+	       claim->reason != RELEASE_RESTARTED && decided(causes, r, claim->epoch) == nullptr;
+}
+
 /* Records a release that the previous daemon began and could not hand over. The member has kept
- * only its reason. */
+ * only its reason. A follower waits for the record of its leader, in this step or the next. */
 static void resume_release(struct causes *causes, uint8_t r)
 {
 	const struct member *m = causes->member;
 	const struct claim *claim = &m->roles[r].claim;
 
-	if (claim->state == CLAIM_RELEASING && claim->policy.is_resumed && !claim->forced &&
-	    claim->reason != RELEASE_RESTARTED && decided(causes, r, claim->epoch) == nullptr)
-		record_release(causes, r,
-		               &(struct decision){.epoch = claim->epoch,
-		                                  .detail = (uint8_t)claim->reason,
-		                                  .peer = member_index(m, claim->successor),
-		                                  .other = NO_MEMBER});
+	if (!is_resumed_release(causes, r))
+		return;
+	const uint8_t leader = scheduler_leader(m->setup, r);
+	struct decision decision = {.epoch = claim->epoch,
+	                            .detail = (uint8_t)claim->reason,
+	                            .peer = member_index(m, claim->successor),
+	                            .other = NO_MEMBER};
+
+	if (leader != ROLES_MAX && is_resumed_release(causes, leader))
+		return;
+	if (leader != ROLES_MAX && m->roles[leader].claim.state == CLAIM_RELEASING)
+		decision.constraint = (struct constraint){.kind = CONSTRAINT_WITH, .role = leader};
+	record_release(causes, r, &decision);
 }
 
 void causes_step(struct causes *causes, const struct event *event, const struct effects *effects)

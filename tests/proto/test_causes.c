@@ -161,6 +161,23 @@ START_TEST(a_record_is_repeated_less_and_less)
 }
 END_TEST
 
+START_TEST(a_member_that_returns_is_told_at_once)
+{
+	const struct cause moved = record(3, CAUSE_MOVED, "moved");
+
+	hear(moved);
+	s->m.now = instant_plus(s->m.now, span_ms(INT64_C(100) * LEASE_MS));
+	page.causes_length = 0;
+	causes_fill_page(causes, &page, s->m.now);
+	s->m.now = instant_plus(s->m.now, span_ms(HEARTBEAT_MS));
+	s->m.peers[C].fresh_until = INSTANT_NEVER;
+	hear(moved);
+	page.causes_length = 0;
+	causes_fill_page(causes, &page, s->m.now);
+	ck_assert_uint_gt(page.causes_length, 0);
+}
+END_TEST
+
 START_TEST(a_release_names_the_interruption_that_has_not_ended)
 {
 	const struct interruption crash = {.code = CAUSE_RESOURCE_FAILED, .text = "app exited"};
@@ -231,6 +248,7 @@ int main(void)
 	    a_member_cannot_fill_the_journal_with_records,
 	    a_text_is_cut_to_fit_and_completed_later,
 	    a_record_is_repeated_less_and_less,
+	    a_member_that_returns_is_told_at_once,
 	    a_follower_is_interrupted_by_the_restart_of_its_leader,
 	    a_move_whose_stop_fails_is_no_longer_planned,
 	    a_clock_that_stood_is_the_cause_even_if_it_is_noticed_later,

@@ -241,12 +241,17 @@ static bool is_unplanned_wait(const struct journal_entry *entry)
 }
 
 /* Failures of earlier epochs are ignored, because a returning host may record them meanwhile. */
-static bool is_failure(const struct incident *incident, const struct journal_entry *entry)
+static bool is_failure(const struct incident *incident, const struct journal_entry *entry,
+                       bool is_stopped)
 {
 	static const char *const failures[] = {"failed",  "stop-failed", "may-run",
 	                                       "stalled", "lease-over",  nullptr};
 	const struct recorded record = cause_entry_read(entry);
 
+	/* A node acquires a stopped role only to store a command, and may lose it harmlessly. */
+	if (is_stopped && entry->epoch > incident->epoch)
+		return record.code == CAUSE_FAILED || entry_is(entry, "failed") ||
+		       entry_is_failure(entry);
 	if (record.entry != nullptr)
 		return entry->epoch > incident->epoch && !record.is_planned &&
 		       record.code != CAUSE_UNKNOWN && record.code != CAUSE_NOT_STARTED;
@@ -264,20 +269,24 @@ static bool has_gone_wrong(const struct incident *incident, enum cause_code code
 	/* A stop has no successor, and a drain need not have one. */
 	const bool is_handed =
 	    successor[0] != '\0' || (code != CAUSE_STOPPED && code != CAUSE_DRAINED);
-	bool is_wanted = is_handed;
+	bool is_wanted = is_handed, is_stopped = code == CAUSE_STOPPED;
 
 	for (size_t i = incident->sign; i < incident->end; i++) {
 		const struct journal_entry *entry = &incident->entries[i];
 
-		if (is_handed && entry_is(entry, "member-lost") &&
+		if (is_handed && !is_stopped && entry_is(entry, "member-lost") &&
 		    (strcmp(entry->peer, incident->from) == 0 ||
 		     strcmp(entry->peer, successor) == 0))
 			return true;
 		if (strcmp(entry->role, incident->role) != 0)
 			continue;
-		if (entry_is(entry, "wanted"))
+		if (entry_is(entry, "wanted") || (entry->epoch > incident->epoch &&
+		                                  cause_entry_read(entry).code == CAUSE_STOPPED)) {
 			is_wanted = strcmp(entry->reason, "started") == 0;
-		if ((is_wanted && is_unplanned_wait(entry)) || is_failure(incident, entry))
+			is_stopped = !is_wanted;
+		}
+		if ((is_wanted && is_unplanned_wait(entry)) ||
+		    is_failure(incident, entry, is_stopped))
 			return true;
 	}
 	return false;

@@ -45,18 +45,36 @@ static bool is_knowable(const struct reading *reading, const struct ownership *o
 	return false;
 }
 
+static bool is_only_observed(enum cause_code code)
+{
+	return code == CAUSE_UNKNOWN || code == CAUSE_SILENT;
+}
+
 static const char *find_fault(const struct reading *reading, const struct ownership *own,
                               const struct account *account)
 {
 	if (own == nullptr || !truth_allows(own, account->code, account->asked_on))
 		return "false cause";
-	if (is_knowable(reading, own) && cause_row(account->code)->origin < ORIGIN_RECALLED)
+	if (is_knowable(reading, own) && is_only_observed(account->code))
 		return "the cause could be known";
 	if (truth_is_plain_loss(own) && account->code == CAUSE_UNKNOWN)
 		return "the loss of the owner could be known";
 	if (truth_is_planned(own) && !account->is_planned && account->code != CAUSE_UNKNOWN)
 		return "planned work is called unplanned";
 	return nullptr;
+}
+
+/* Tells the journals that an account was made from, for --verbose. */
+static void tell_entries(struct world *world, const struct incident *incident)
+{
+	for (size_t i = 0; i < incident->count; i++) {
+		const struct journal_entry *entry = &incident->entries[i];
+
+		if (entry->role[0] == '\0' || strcmp(entry->role, incident->role) == 0)
+			story_tell(world, setup_member_of(&world->setup, name_id(entry->member)),
+			           "(entry %zu: %s %" PRId64 " %s %s)", i, entry->event,
+			           entry->epoch, entry->peer, entry->reason);
+	}
 }
 
 static void check_outage(void *context, const struct incident *found)
@@ -73,6 +91,7 @@ static void check_outage(void *context, const struct incident *found)
 	const char *fault = find_fault(reading, own, &account);
 
 	if (fault != nullptr) {
+		tell_entries(reading->world, &incident);
 		check_violation(reading->world,
 		                "%s: the journals of the members 0x%x say of %s at epoch %" PRId64
 		                ": %s",
@@ -143,8 +162,7 @@ static void check_status(const struct reading *reading, uint8_t host)
 
 		if (is_knowable(reading, own) && !bits_have(own->reasons, CAUSE_NOT_STARTED) &&
 		    (last == nullptr || last->epoch < own->epoch ||
-		     (last->epoch == own->epoch &&
-		      cause_row(last->code)->origin < ORIGIN_RECALLED)))
+		     (last->epoch == own->epoch && is_only_observed(last->code))))
 			check_violation(
 			    reading->world,
 			    "the cause could be known: the status of %s lacks epoch %" PRIu64,

@@ -241,6 +241,11 @@ void __wrap_host_crash(struct world *, uint8_t host, bool power, bool damage)
 
 	if (power ? !world->hosts[host].powered : !is_up || world->hosts[host].halt.is_on)
 		return;
+	/* The world also ends a daemon that has left in this way. */
+	if (!power && shell->journal.is_ended) {
+		__real_host_crash(world, host, power, damage);
+		return;
+	}
 	if (is_up)
 		lose_unwritten(shell);
 	if (power && lines->count > 0) {
