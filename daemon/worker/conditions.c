@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Passes the conditions that the parts of the worker raise to those who need them: their effect to
- * the member, and the conditions themselves to the bulletin.
+ * Keeps the conditions that the parts of the worker raise, logs new bars, and posts the conditions
+ * for the other members.
  */
 #include <stdio.h>
 #include <string.h>
@@ -12,9 +12,8 @@
 
 /* --- for the member */
 
-/* Reports the effect of the role's conditions to the member, and logs a new bar. `before` is what
- * host_role_bar returned before the change. */
-static void report_fitness(struct daemon *daemon, uint8_t role, const char *before)
+/* Logs a new bar. `before` is what host_role_bar returned before the change. */
+static void log_bar(struct daemon *daemon, uint8_t role, const char *before)
 {
 	const char *after = host_role_bar(&daemon->roles[role], 0);
 	const enum condition_effect effect = host_role_effect(&daemon->roles[role]);
@@ -25,50 +24,38 @@ static void report_fitness(struct daemon *daemon, uint8_t role, const char *befo
 		          daemon->config.setup.roles[role].name, after);
 		journal_unable(daemon->journal, &daemon->config, role, after);
 	}
-	events_step(daemon, (struct event){.kind = EVENT_FITNESS, .as.fitness = {role, effect}});
 }
 
 /* The first report of the resources passes on what was raised before them, so their reports count
  * even without a change. */
-void conditions_set(void *context, uint8_t role, const struct condition *condition)
+bool conditions_store(struct daemon *daemon, uint8_t role, const struct condition *condition)
 {
-	struct daemon *daemon = context;
 	char before[CONDITION_TEXT_BYTES];
 
 	(void)snprintf(before, sizeof before, "%s", host_role_bar(&daemon->roles[role], 0));
-	if ((host_role_set(&daemon->roles[role], condition) ||
-	     condition->code == CONDITION_RESOURCE) &&
-	    daemon->runner != NULL)
-		report_fitness(daemon, role, before);
+	const bool is_new = host_role_set(&daemon->roles[role], condition);
+
+	if ((!is_new && condition->code != CONDITION_RESOURCE) || daemon->runner == NULL)
+		return false;
+	log_bar(daemon, role, before);
+	return true;
 }
 
-void conditions_raise(void *context, uint8_t role, enum condition_code code, const char *why)
-{
-	const struct condition condition = condition_make(code, why);
-
-	conditions_set(context, role, &condition);
-}
-
-static void weigh_predictions(struct daemon *daemon, uint8_t role)
+bool conditions_weigh(struct daemon *daemon, uint8_t role)
 {
 	struct host_role *known = &daemon->roles[role];
 	struct role_view view;
 
 	if (!known->stands_back && !host_role_has(known, TRAIT_PREDICTS))
-		return;
+		return false;
 	member_view_role(&daemon->member, role, platform_now(), &view);
 	if (host_role_must_stand_back(known, &view) == known->stands_back)
-		return;
+		return false;
 	const char *before = host_role_bar(known, 0);
 
 	host_role_stand_back(known, !known->stands_back);
-	report_fitness(daemon, role, before);
-}
-
-void conditions_turn(struct daemon *daemon)
-{
-	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
-		weigh_predictions(daemon, r);
+	log_bar(daemon, role, before);
+	return true;
 }
 
 /* --- for the other members */

@@ -338,7 +338,7 @@ enum code events_open_self_fencing(struct daemon *daemon, struct error *error)
 	    .state_dir = daemon->state_dir,
 	    .run_dir = daemon->run_dir,
 	    .context = daemon,
-	    .fitness = conditions_raise,
+	    .fitness = events_fitness,
 	    .watchdog_works = watchdog_works,
 	    .release_needed = release_needed,
 	    .gate_checked = events_gates,
@@ -388,6 +388,28 @@ enum code events_open_fencer(struct daemon *daemon, struct error *error)
 	return fencer_open(&daemon->fencer, &settings, error);
 }
 
+/* --- conditions */
+
+static void report_fitness(struct daemon *daemon, uint8_t role)
+{
+	const enum condition_effect effect = host_role_effect(&daemon->roles[role]);
+
+	events_step(daemon, (struct event){.kind = EVENT_FITNESS, .as.fitness = {role, effect}});
+}
+
+void events_condition(void *context, uint8_t role, const struct condition *condition)
+{
+	if (conditions_store(context, role, condition))
+		report_fitness(context, role);
+}
+
+void events_fitness(void *context, uint8_t role, enum condition_code code, const char *why)
+{
+	const struct condition condition = condition_make(code, why);
+
+	events_condition(context, role, &condition);
+}
+
 /* --- time */
 
 static void wake_up(void *context)
@@ -412,7 +434,9 @@ static void arm_deadline(uv_prepare_t *prepare)
 	yield_record_turn(&daemon->yield_record, platform_now());
 	standby_report(daemon->standby);
 	slow_stops_turn(&daemon->self_fencing.slow_stops);
-	conditions_turn(daemon);
+	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
+		if (conditions_weigh(daemon, r))
+			report_fitness(daemon, r);
 	effects_send(daemon);
 	effects_prepare(daemon);
 	effects_observe(daemon);
@@ -627,7 +651,7 @@ static void fitness(void *context, uint8_t role, bool fit, const char *why)
 		refresh_maintenance(context, role);
 	if (daemon->runner != NULL && runner_only_follows(daemon->runner, role))
 		condition.effect = BARS_AS_FOLLOWER;
-	conditions_set(context, role, &condition);
+	events_condition(context, role, &condition);
 	if (fit)
 		refresh_maintenance(context, role);
 }
@@ -747,7 +771,7 @@ enum code events_open_copies(struct daemon *daemon, struct error *error)
 	    .net = daemon->net,
 	    .admission = &daemon->admission,
 	    .replicated = &replicated_ops,
-	    .hooks = {daemon, copy_heard, is_copy_maintained, changed, conditions_raise},
+	    .hooks = {daemon, copy_heard, is_copy_maintained, changed, events_fitness},
 	};
 
 	return copies_open(&daemon->copies, &settings, error);

@@ -244,6 +244,11 @@ void effects_wake_writers(struct daemon *daemon, bool is_urgent);
 
 /* Timestamps the event, steps the member and applies the effects. Not reentrant. */
 void events_step(struct daemon *daemon, struct event event);
+/* Raises or ends a condition of a role, and reports the effect to the member. During daemon_open it
+ * only records the condition, which the resources' first report then passes on. */
+void events_condition(void *context, uint8_t role, const struct condition *condition);
+/* Does the same for a condition with the effect of its row. */
+fitness_hook events_fitness;
 /* Tells the runner which roles are wanted, and which node owns them. */
 void events_demand(struct daemon *daemon);
 /* Reports the maintenance of adopted roles to the member. Must precede any event that could move
@@ -268,15 +273,11 @@ enum code events_open_self_fencing(struct daemon *daemon, struct error *error);
 enum code events_open_copies(struct daemon *daemon, struct error *error);
 enum code events_open_fencer(struct daemon *daemon, struct error *error);
 
-/* --- conditions.c; `context` is the daemon */
+/* --- conditions.c; the first two return whether the member has to be told */
 
-/* Raises or ends a condition of a role, and reports the effect to the member. During daemon_open it
- * only records the condition, which the resources' first report then passes on. */
-void conditions_set(void *context, uint8_t role, const struct condition *condition);
-/* Does the same for a condition with the effect of its row. */
-fitness_hook conditions_raise;
-/* Decides whether the predictions bar this node now. Called before the event loop sleeps. */
-void conditions_turn(struct daemon *daemon);
+bool conditions_store(struct daemon *daemon, uint8_t role, const struct condition *condition);
+/* Decides whether the predictions bar this node now. */
+bool conditions_weigh(struct daemon *daemon, uint8_t role);
 /* Posts all conditions in the bulletin. Called for each heartbeat. */
 void conditions_post(struct daemon *daemon, struct instant now);
 

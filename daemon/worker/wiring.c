@@ -305,7 +305,7 @@ static enum code open_unfencer(struct daemon *daemon, struct error *error)
 	    .log = daemon->log,
 	    .loop = &daemon->loop,
 	    .context = daemon,
-	    .fitness = conditions_raise,
+	    .fitness = events_fitness,
 	};
 
 	return unfencer_open(&daemon->unfencer, &settings, error);
@@ -321,7 +321,7 @@ static enum code open_news(struct daemon *daemon, struct error *error)
 	    .log = daemon->log,
 	    .loop = &daemon->loop,
 	    .context = daemon,
-	    .raise = conditions_set,
+	    .raise = events_condition,
 	};
 	const struct hosts_settings hosts = {
 	    .bulletin = &daemon->bulletin,
@@ -329,7 +329,7 @@ static enum code open_news(struct daemon *daemon, struct error *error)
 	    .member = &daemon->member,
 	    .log = daemon->log,
 	    .context = daemon,
-	    .fitness = conditions_raise,
+	    .fitness = events_fitness,
 	};
 
 	resource_reports_open(&daemon->resource_reports, &daemon->config, &daemon->bulletin);
@@ -349,7 +349,7 @@ static enum code open_yield_record(struct daemon *daemon, struct error *error)
 	    .matcher = daemon->matcher,
 	    .handover = daemon->handover,
 	    .context = daemon,
-	    .fitness = conditions_raise,
+	    .fitness = events_fitness,
 	};
 
 	(void)error;
@@ -415,7 +415,7 @@ static enum code open_self_check(struct daemon *daemon, struct error *error)
 	    .argv = daemon->settings->argv,
 	    .roles = daemon->roles,
 	    .context = daemon,
-	    .fitness = conditions_raise,
+	    .fitness = events_fitness,
 	};
 	const struct standby_settings standby = {.handover = daemon->handover,
 	                                         .config = &daemon->config,
@@ -426,7 +426,7 @@ static enum code open_self_check(struct daemon *daemon, struct error *error)
 	                                         .run_dir = daemon->run_dir,
 	                                         .loop = &daemon->loop,
 	                                         .context = daemon,
-	                                         .fitness = conditions_raise};
+	                                         .fitness = events_fitness};
 	const enum code code = self_check_open(&daemon->self_check, &check, error);
 
 	return code == CODE_OK ? standby_open(&daemon->standby, &standby, error) : code;

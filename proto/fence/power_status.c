@@ -34,7 +34,6 @@
 
 #include "proto/fence/fence.h"
 #include "proto/lease/voter.h"
-#include "proto/policy/readiness.h"
 #include "proto/state/disarm.h"
 #include "proto/state/peers.h"
 
@@ -109,7 +108,8 @@ static bool readiness_needs_test(const struct member *m, uint8_t owner, next_own
 			continue;
 		const uint8_t next = next_owner(m, r, owner, now);
 		if (next == setup->self || query->failures > 0 || instant_reached(now, turn) ||
-		    (next != NO_MEMBER && readiness_peer_cannot_fence(m, r, next)))
+		    (next != NO_MEMBER &&
+		     m->peers[next].roles[r].report.no_takeover == CONDITION_FENCE))
 			return true;
 	}
 	return false;

@@ -318,11 +318,6 @@ bool readiness_is_electable(const struct member *m, uint8_t r, uint8_t node, uin
 	       (found == CONDITION_LIMIT && flapping_wait(m, r, now).ns == 0);
 }
 
-bool readiness_peer_cannot_fence(const struct member *m, uint8_t r, uint8_t peer)
-{
-	return m->peers[peer].roles[r].report.no_takeover == CONDITION_FENCE;
-}
-
 bool readiness_yields(const struct member *m, uint8_t r, uint8_t node, struct instant now)
 {
 	const struct standing standing = rank_standing(m, r, node, now);

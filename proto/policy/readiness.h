@@ -24,8 +24,6 @@ enum condition_code readiness_to_keep(const struct member *m, uint8_t role, uint
 /* Returns whether `node` could get the votes now that the owner `lost`, if any, is gone. */
 bool readiness_is_electable(const struct member *m, uint8_t role, uint8_t node, uint8_t lost,
                             struct instant now);
-/* Returns whether the peer reports that it could not fence the role's owner. */
-bool readiness_peer_cannot_fence(const struct member *m, uint8_t role, uint8_t peer);
 /* Returns the members whose failing disks would keep `owner` from committing a new in-sync set if
  * the members in `down` failed. */
 uint16_t readiness_blocking_disks(const struct member *m, uint8_t owner, uint16_t down);
