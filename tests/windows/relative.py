@@ -16,7 +16,7 @@ from service import CONFIG, free_port, run, run_json
 
 PLACE = Path(os.environ["WINEPREFIX"]) / "drive_c/relative"
 RUN_DIR = ("--run-dir", "C:/relative/run")
-PATHS = "--config a.ini --key ./key --state-dir /relative/../relative/state --run-dir C:run"
+PATHS = "--config a.ini --key ./key --state-dir ../relative/state --run-dir C:run"
 
 
 def main(program: str) -> int:
