@@ -34,7 +34,10 @@ def main(program: str) -> int:
         )
     try:
         wait_until(lambda: run_json(program, "status", *RUN_DIR), PLACE / "log")
-        print(run(program, "check", "--all", *RUN_DIR, expected=None))
+        wait_until(
+            lambda: "not yet" not in run(program, "check", "--all", *RUN_DIR, expected=None),
+            PLACE / "log",
+        )
         status = run_json(program, "status", *RUN_DIR)
     finally:
         stop(daemon)
