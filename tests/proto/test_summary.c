@@ -11,7 +11,8 @@
 #include "tests/proto/cluster.h"
 #include "tests/suite.h"
 
-enum { ALPHA, BETA, LONG_MS = 10000 };
+enum { ALPHA, BETA };
+enum { LONG_MS = 10000 };
 
 static unsigned bit(enum contact contact)
 {
