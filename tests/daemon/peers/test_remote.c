@@ -191,7 +191,7 @@ static void is_whole(void)
 {
 	struct buffer expected = {0};
 
-	ck_assert(make(&ends[1], QUERY_STATUS, &expected));
+	ck_assert(make(&ends[1], QUERY_STATUS, 0, &expected));
 	ck_assert_str_eq(ends[0].why, "");
 	ck_assert_uint_eq(ends[0].length, ends[1].size);
 	ck_assert_int_eq(memcmp(ends[0].text, expected.text, ends[1].size + 1), 0);
