@@ -9,8 +9,8 @@
 #include <stdint.h>
 
 #include "config/print.h"
+#include "proto/cause/planned.h"
 #include "proto/explain/forecast.h"
-#include "proto/explain/planned.h"
 #include "proto/explain/summary.h"
 #include "proto/member.h"
 

@@ -36,9 +36,9 @@
 #include "daemon/vote_store/passive.h"
 #include "proto/base/clock.h"
 #include "proto/cause/causes.h"
+#include "proto/cause/planned.h"
 #include "proto/explain/copies_view.h"
 #include "proto/explain/forecast.h"
-#include "proto/explain/planned.h"
 #include "proto/member.h"
 #include "proto/wire/admission.h"
 

@@ -102,7 +102,7 @@
 #include "daemon/worker/shutdown.h"
 #include "daemon/worker/worker.h"
 #include "proto/base/error.h"
-#include "proto/explain/planned.h"
+#include "proto/cause/planned.h"
 #include "proto/member.h"
 #include "proto/state/effect.h"
 #include "proto/state/event.h"

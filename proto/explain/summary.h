@@ -8,8 +8,8 @@
 
 #include <stdint.h>
 
+#include "proto/cause/planned.h"
 #include "proto/explain/contact.h"
-#include "proto/explain/planned.h"
 
 /* In increasing order. */
 enum severity {

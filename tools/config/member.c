@@ -55,19 +55,6 @@ enum code config_keys_check(const struct options *options, const char *text, siz
 	return code;
 }
 
-void config_keys_undo(const struct options *options, const struct config *undone,
-                      const struct version *version)
-{
-	struct config *restored =
-	    undone != NULL ? config_of_text(version->text, version->length) : NULL;
-	struct error error;
-
-	if (restored != NULL &&
-	    known_keys_forget(options->state_dir, undone, restored, &error) != CODE_OK)
-		(void)fprintf(stderr, "failoverd: config: warning: %s\n", error.text);
-	free(restored);
-}
-
 static enum exit_code fail(const struct error *error)
 {
 	(void)fprintf(stderr, "failoverd: config: %s\n", error->text);

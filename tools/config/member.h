@@ -14,11 +14,6 @@
 enum code config_keys_check(const struct options *options, const char *text, size_t length,
                             struct error *error);
 
-/* Undoes the key retirements of the configuration `undone`, which may be NULL, after a return to
- * `version`. Prints a warning on failure. */
-void config_keys_undo(const struct options *options, const struct config *undone,
-                      const struct version *version);
-
 /* Rolls the configuration back on this host only, and verifies the roles as `reload` does. */
 enum exit_code config_rollback_here(const struct options *options);
 

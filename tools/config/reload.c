@@ -20,6 +20,7 @@
 #include "daemon/main/host.h"
 #include "daemon/platform/platform.h"
 #include "daemon/state/applied.h"
+#include "daemon/state/keys.h"
 #include "proto/explain/version_skew.h"
 #include "tools/client/client.h"
 #include "tools/client/document.h"
@@ -27,9 +28,21 @@
 #include "tools/commands.h"
 #include "tools/config/applied.h"
 #include "tools/config/judge.h"
-#include "tools/config/member.h"
 #include "tools/config/plan.h"
 #include "tools/config/verify.h"
+
+void config_keys_undo(const struct options *options, const struct config *undone,
+                      const struct version *version)
+{
+	struct config *restored =
+	    undone != NULL ? config_of_text(version->text, version->length) : NULL;
+	struct error error;
+
+	if (restored != NULL &&
+	    known_keys_forget(options->state_dir, undone, restored, &error) != CODE_OK)
+		(void)fprintf(stderr, "failoverd: config: warning: %s\n", error.text);
+	free(restored);
+}
 
 enum { POLL_EVERY_MS = 20 };
 

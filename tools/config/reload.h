@@ -5,6 +5,7 @@
 #pragma once
 
 #include "daemon/main/options.h"
+#include "daemon/state/versions.h"
 
 /* Reloads the daemon, without verifying the roles. Prints the changes, or why the reload is
 refused.
@@ -12,3 +13,8 @@ refused.
 enum exit_code reload_run(const struct options *options, unsigned objections);
 /* Whether the daemon reports a refused file, which it does until the next reload. */
 bool reload_was_refused(const struct options *options);
+
+/* Undoes the key retirements of the configuration `undone`, which may be NULL, after a return to
+ * `version`. Prints a warning on failure. */
+void config_keys_undo(const struct options *options, const struct config *undone,
+                      const struct version *version);

@@ -4,7 +4,7 @@
  * then counts as planned until the role is up, something fails, or nothing happens for as long as a
  * promise lasts.
  */
-#include "proto/explain/planned.h"
+#include "proto/cause/planned.h"
 
 #include "proto/explain/copies_view.h"
 #include "proto/policy/placement.h"
@@ -305,13 +305,4 @@ enum planned_work planned_view(const struct planned *planned, const struct membe
 	const struct said said = said_by(m, r, role->node, now);
 	return said.is_fresh && !said.is_troubled && said.claim == CLAIM_RELEASING ? PLANNED_STOP
 	                                                                           : PLANNED_NONE;
-}
-
-const char *planned_word(enum planned_work work)
-{
-	static const char *const words[] = {
-	    [PLANNED_NONE] = "",       [PLANNED_MOVE] = "move", [PLANNED_RESTART] = "restart",
-	    [PLANNED_START] = "start", [PLANNED_STOP] = "stop",
-	};
-	return words[work];
 }

@@ -44,4 +44,11 @@ enum planned_work planned_view(const struct planned *planned, const struct membe
 bool planned_is_reconnecting(const struct planned *planned, const struct member *m, uint8_t role,
                              struct instant now);
 /* Returns the word for JSON output; "" for PLANNED_NONE. */
-const char *planned_word(enum planned_work work);
+static inline const char *planned_word(enum planned_work work)
+{
+	static const char *const words[] = {
+	    [PLANNED_NONE] = "",       [PLANNED_MOVE] = "move", [PLANNED_RESTART] = "restart",
+	    [PLANNED_START] = "start", [PLANNED_STOP] = "stop",
+	};
+	return words[work];
+}
