@@ -181,10 +181,10 @@ static bool glob_is_in_directory(const struct subject *on, struct evidence *evid
 /* The keys of which a match has exactly one. */
 #define MATCH_SUBJECTS                                                                             \
 	{                                                                                          \
-		{SECTION_MATCH, "file"}, {SECTION_MATCH, "glob"}, {SECTION_MATCH, "command"},      \
-		    {SECTION_MATCH, "version"}, {SECTION_MATCH, "file_version"},                   \
-		    {SECTION_MATCH, "certificate"}, {SECTION_MATCH, "registry"},                   \
-		    {SECTION_MATCH, "service_account"},                                            \
+	    {SECTION_MATCH, "file"},         {SECTION_MATCH, "glob"},                              \
+	    {SECTION_MATCH, "command"},      {SECTION_MATCH, "version"},                           \
+	    {SECTION_MATCH, "file_version"}, {SECTION_MATCH, "certificate"},                       \
+	    {SECTION_MATCH, "registry"},     {SECTION_MATCH, "service_account"},                   \
 	}
 
 const struct rule match_rules[] = {

@@ -52,7 +52,7 @@ static bool read_network(const char *word, void *at)
 		return false;
 	network->prefix = (uint8_t)prefix;
 	for (uint32_t bit = prefix; bit < bits; bit++)
-		network->address.bytes[bit / 8] &= (uint8_t) ~(0x80 >> bit % 8);
+		network->address.bytes[bit / 8] &= (uint8_t)~(0x80 >> bit % 8);
 	return true;
 }
 

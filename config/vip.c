@@ -136,7 +136,7 @@ void address_interface(const struct config_resource *resource, char out[CONFIG_I
 	if (out[0] != '\0')
 		return;
 	for (unsigned bit = resource->prefix; bit < ADDRESS_BYTES * 8; bit++)
-		network.bytes[bit / 8] &= (uint8_t) ~(0x80 >> bit % 8);
+		network.bytes[bit / 8] &= (uint8_t)~(0x80 >> bit % 8);
 	snprintf(out, CONFIG_INTERFACE_BYTES, "%.43s/%u", address_string(&network).text,
 	         resource->prefix);
 }

@@ -115,7 +115,7 @@ static void handle_ask(const struct call *call)
 	if (call->request->before == 0) /* the numbers of lines differ between journals */
 		members |= (uint16_t)(1U << setup->self);
 	if (passive != NO_MEMBER)
-		members &= (uint16_t) ~(1U << passive);
+		members &= (uint16_t)~(1U << passive);
 	control_expect_many(call->client);
 	announce(setup, call->daemon->config->cluster, call->client, members);
 	for (uint8_t i = 0; i < setup->member_count; i++)

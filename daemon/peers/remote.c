@@ -584,7 +584,7 @@ static void send_one(struct remote *remote, struct answers_waiting *waiting, str
 		restart_edition(waiting, document->edition);
 	while ((waiting->wanted & 1U << bit) == 0)
 		bit++;
-	waiting->wanted &= (uint16_t) ~(1U << bit);
+	waiting->wanted &= (uint16_t)~(1U << bit);
 	piece.edition = document->edition;
 	piece.length = document->length;
 	piece.number = (uint16_t)(question->first + bit);

@@ -8,7 +8,7 @@ enum code vote_store_open(struct vote_store **store, const struct store_place *p
                           struct error *error)
 {
 	static enum code (*const open[WITNESS_TYPES])(
-	    struct vote_store * *store, const struct store_place *place, struct error *error) = {
+	    struct vote_store **store, const struct store_place *place, struct error *error) = {
 	    [WITNESS_DIRECTORY] = directory_open,
 	    [WITNESS_ETCD] = etcd_open,
 	    [WITNESS_S3] = s3_open,

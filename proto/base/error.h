@@ -7,14 +7,17 @@
 
 #include <stddef.h>
 
-enum [[nodiscard]] code{
-    CODE_OK = 0,    CODE_INVALID, /* the input breaks a rule, which the error text names */
-    CODE_TOO_LARGE,               /* a limit of limits.h is exceeded */
-    CODE_NOT_FOUND, CODE_EXISTS,
-    CODE_DENIED,                      /* the operating system or a rule forbids the operation */
-    CODE_DAMAGED,                     /* a stored file or a frame does not match its checksum */
-    CODE_TIMEOUT,   CODE_UNSUPPORTED, /* this system does not support the operation */
-    CODE_SYSTEM,                      /* a system call failed; the error text gives the reason */
+enum [[nodiscard]] code {
+	CODE_OK = 0,
+	CODE_INVALID,   /* the input breaks a rule, which the error text names */
+	CODE_TOO_LARGE, /* a limit of limits.h is exceeded */
+	CODE_NOT_FOUND,
+	CODE_EXISTS,
+	CODE_DENIED,  /* the operating system or a rule forbids the operation */
+	CODE_DAMAGED, /* a stored file or a frame does not match its checksum */
+	CODE_TIMEOUT,
+	CODE_UNSUPPORTED, /* this system does not support the operation */
+	CODE_SYSTEM,      /* a system call failed; the error text gives the reason */
 };
 
 enum { ERROR_TEXT_BYTES = 512 };

@@ -553,7 +553,7 @@ static bool move_family(struct schedule *s, uint8_t r, uint16_t targets, uint64_
 	uint64_t moving = 0;
 	struct run run;
 	memcpy(nodes, s->nodes, sizeof nodes);
-	targets &= (uint16_t) ~(member_bit(s->nodes[r]) | s->candidates[r].mismatch);
+	targets &= (uint16_t)~(member_bit(s->nodes[r]) | s->candidates[r].mismatch);
 	const uint64_t coming = starts_on_arrival(s, r, targets);
 	if (stuck != 0) {
 		s->constraints[r] = (struct constraint){CONSTRAINT_STUCK, first(stuck)};

@@ -28,7 +28,7 @@ static void count(struct margin *margin, struct span age)
 	       margin_limit(class + CLASSES_PER_DOUBLING).ns < age.ns)
 		class += CLASSES_PER_DOUBLING;
 	while (class < MARGIN_CLASSES - 1 && margin_limit(class).ns < age.ns)
-		class ++;
+		class++;
 	margin->classes[class]++;
 	margin->count++;
 }

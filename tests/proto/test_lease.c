@@ -388,7 +388,8 @@ START_TEST(the_release_is_what_a_majority_has_promised)
 	static const struct {
 		int64_t of_peer, limit;
 	} rows[] = {
-	    {300, 300}, {900, 550}, /* the owner's promise, as 900 is not stored yet */
+	    {300, 300},
+	    {900, 550}, /* the owner's promise, as 900 is not stored yet */
 	};
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		struct solo *s = owner_among(3);

@@ -161,7 +161,9 @@ START_TEST(an_endless_vote_ends_by_time_once_the_record_of_its_holder_is_succeed
 		uint64_t known, heard;
 		bool stays_endless;
 	} rows[] = {
-	    {5, 6, false}, {5, 5, true}, {4, 6, true}, /* the epoch of the vote may be too low */
+	    {5, 6, false},
+	    {5, 5, true},
+	    {4, 6, true}, /* the epoch of the vote may be too low */
 	};
 	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
 		const struct row *row = &rows[i];

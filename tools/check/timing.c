@@ -60,7 +60,7 @@ static unsigned class_of(double ms)
 	unsigned class = 0;
 
 	while (class < MARGIN_CLASSES - 1 && (double)margin_limit(class).ns / 1e6 < ms - 0.001)
-		class ++;
+		class++;
 	return class;
 }
 
@@ -136,7 +136,7 @@ static struct span slowest(const struct sample *sample)
 	unsigned class = MARGIN_CLASSES - 1;
 
 	while (class > 0 && sample->classes[class] == 0)
-		class --;
+		class--;
 	return margin_limit(class);
 }
 

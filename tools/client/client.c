@@ -288,7 +288,7 @@ enum code client_send(struct client *client, const struct control_request *reque
 	if (client->request == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	parts[0] = uv_buf_init(client->request, (unsigned)strlen(client->request));
-	parts[1] = uv_buf_init((char *)(uintptr_t) "\n", 1);
+	parts[1] = uv_buf_init((char *)(uintptr_t)"\n", 1);
 	/* A closed connection is an ordinary error and must not raise SIGPIPE; a closed stdout
 	 * still does. */
 	outlives = platform_outlive_readers(true);

@@ -29,7 +29,7 @@ struct run_records {
 		struct run_record record;
 		const struct resource_part *part;
 		uint8_t role;
-	} * all;
+	} *all;
 	struct adopted_record *adopted; /* filled in by table_load */
 };
 

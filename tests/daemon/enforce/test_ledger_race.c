@@ -25,7 +25,7 @@ struct stage {
 		struct ledger_entry entry;
 		struct instant end;
 		bool is_true;
-	} * found;
+	} *found;
 };
 
 static struct stage stage;

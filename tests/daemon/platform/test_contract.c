@@ -200,7 +200,7 @@ static void on_client(uv_stream_t *listener, int status)
 static void on_connected(uv_connect_t *connect, int status)
 {
 	struct talk *talk = connect->handle->data;
-	uv_buf_t buffer = uv_buf_init((char *)(uintptr_t) "hello", 5);
+	uv_buf_t buffer = uv_buf_init((char *)(uintptr_t)"hello", 5);
 	talk->status = status;
 	if (status == 0)
 		ck_assert_int_eq(

@@ -9,8 +9,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#define nullptr NULL
+#define nullptr   NULL
 #define constexpr const
-#define alignas _Alignas
-#define alignof _Alignof
-#define typeof __typeof__
+#define alignas   _Alignas
+#define alignof   _Alignof
+#define typeof    __typeof__

@@ -33,8 +33,8 @@ struct records {
 
 static struct instance_definition definition_of(const struct resource_keys *is)
 {
-	static const enum stop_proof proofs[PROGRAM_KINDS] = {
-	    [KIND_UNIT] = STOP_IS_PROOF, [KIND_AGENT] = STOP_NEEDS_STATUS};
+	static const enum stop_proof proofs[PROGRAM_KINDS] = {[KIND_UNIT] = STOP_IS_PROOF,
+	                                                      [KIND_AGENT] = STOP_NEEDS_STATUS};
 	const struct span second = span_ms(1000);
 	return (struct instance_definition){.name = is->name,
 	                                    .identity = is->program,

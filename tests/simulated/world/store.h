@@ -24,7 +24,7 @@ struct store {
 		uint32_t serial;
 		struct witness_request request; /* then the answer */
 		enum witness_answer answer;
-	} * requests; /* owned; a ring */
+	} *requests; /* owned; a ring */
 	uint32_t serial;
 	int64_t delay;
 	unsigned stale_permille;

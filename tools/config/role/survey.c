@@ -144,7 +144,7 @@ static void name_interface(const char *name, struct network_of_host *network)
 	if (value_interface(bare, network->interface, NULL) == CODE_OK)
 		return;
 	for (unsigned bit = network->prefix; bit < 8 * ADDRESS_BYTES; bit++)
-		first.bytes[bit / 8] &= (uint8_t) ~(0x80 >> bit % 8);
+		first.bytes[bit / 8] &= (uint8_t)~(0x80 >> bit % 8);
 	(void)snprintf(network->interface, sizeof network->interface, "%.40s/%u",
 	               address_string(&first).text, network->prefix);
 }

@@ -211,7 +211,7 @@ static unsigned prefix_of(const struct import *import, const struct part *part)
 static void format_network(struct address address, unsigned bits, char out[NETWORK_BYTES])
 {
 	for (unsigned i = bits; i < BITS_V4; i++)
-		address.bytes[i / 8] &= (uint8_t) ~(0x80U >> i % 8);
+		address.bytes[i / 8] &= (uint8_t)~(0x80U >> i % 8);
 	address_format(&address, out);
 	text_append(out, NETWORK_BYTES, "/%u", bits);
 }

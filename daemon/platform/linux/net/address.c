@@ -609,7 +609,7 @@ static void report_swallowed(const struct address *address, unsigned index, uint
 	if (index != LOOPBACK_INDEX || address->family != AF_INET || prefix >= SINGLE_BITS)
 		return;
 	for (unsigned bit = prefix; bit < SINGLE_BITS; bit++)
-		around.bytes[bit / 8] &= (uint8_t) ~(0x80 >> bit % 8);
+		around.bytes[bit / 8] &= (uint8_t)~(0x80 >> bit % 8);
 	snprintf(place->swallowed, sizeof place->swallowed, "%s/%u", address_string(&around).text,
 	         (unsigned)prefix);
 }

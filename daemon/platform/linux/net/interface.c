@@ -460,7 +460,7 @@ static int set_route(struct network *network, const struct network_address *addr
 		return 0;
 	memcpy(around, address->address.bytes, sizeof around);
 	for (unsigned bit = address->prefix; bit < 32; bit++)
-		around[bit / 8] &= (uint8_t) ~(0x80 >> bit % 8);
+		around[bit / 8] &= (uint8_t)~(0x80 >> bit % 8);
 	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
 	message->nlmsg_type = is_wanted ? RTM_NEWROUTE : RTM_DELROUTE;
 	message->nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK;

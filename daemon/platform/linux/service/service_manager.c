@@ -236,7 +236,7 @@ static enum code refuse(const struct service_manager *manager, const sd_bus_erro
 
 static int connect_directly(const struct sd_bus_api *api, sd_bus **bus)
 {
-	int result = api->new (bus);
+	int result = api->new(bus);
 	if (result >= 0)
 		result = api->set_address(*bus, DIRECT);
 	if (result >= 0)

@@ -119,7 +119,7 @@ static struct address neighbour_of(const struct network_address *address)
 {
 	struct address neighbour = address->address;
 	for (unsigned bit = address->prefix; bit < BITS_V4; bit++)
-		neighbour.bytes[bit / 8] &= (uint8_t) ~(0x80 >> bit % 8);
+		neighbour.bytes[bit / 8] &= (uint8_t)~(0x80 >> bit % 8);
 	neighbour.bytes[3] |= 1;
 	if (memcmp(neighbour.bytes, address->address.bytes, ADDRESS_BYTES_V4) == 0)
 		neighbour.bytes[3] ^= 3; /* the subnet's second address */
