@@ -295,6 +295,18 @@ void election_move(struct step *step, uint8_t r, uint64_t successor, uint8_t ask
 	step->m->roles[r].claim.policy.placed = purpose == MOVE_PLACES && !step->m->paused;
 }
 
+/* Returns the node that would win the role's election although its file defines the role
+ * differently, as between the reloads of two members; else NO_MEMBER. */
+static uint8_t next_with_other_definition(const struct member *m, uint8_t r, struct instant now)
+{
+	const uint8_t next =
+	    m->setup->roles[r].with == 0 ? rank_next(m, r, m->setup->self, now) : NO_MEMBER;
+	if (next == NO_MEMBER)
+		return NO_MEMBER;
+	const struct standing standing = rank_standing(m, r, next, now);
+	return standing.mismatch && rank_can_take_over(standing) ? next : NO_MEMBER;
+}
+
 static void release_to_best(struct step *step, uint8_t r, enum release_reason reason)
 {
 	/* While failover is suspended, a role goes to another node only as the result of an
@@ -302,6 +314,9 @@ static void release_to_best(struct step *step, uint8_t r, enum release_reason re
 	bool hands_over = reason == RELEASE_LEAVE || reason == RELEASE_CONSTRAINT ||
 	                  !disarm_is_on(step->m, step->now);
 	uint8_t best = hands_over ? rank_best_other(step->m, r, step->now) : NO_MEMBER;
+	/* No election follows while failover is suspended, so the role needs a named successor. */
+	if (hands_over && best == NO_MEMBER && disarm_is_on(step->m, step->now))
+		best = next_with_other_definition(step->m, r, step->now);
 	struct constraint constraint = placement_forbids(step->m, r, step->m->setup->self);
 	if (reason == RELEASE_FAILED && retry_is_shared(step->m, r, best))
 		best = NO_MEMBER;

@@ -35,6 +35,7 @@ foreach name : [
   'clear-after-repair',
   'disarm',
   'disarm-fence',
+  'disarm-other-definition',
   'disarm-watchdog',
   'disk-full',
   'disk-full-and-a-reboot',
