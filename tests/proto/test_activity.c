@@ -79,7 +79,8 @@ START_TEST(only_failures_of_this_worker_are_reported_even_if_they_are_over)
 	bench->app.restarts++;
 	activity = observe(bench, 101);
 	ck_assert_int_eq(activity.broke_at.ns, at_s(101).ns);
-	ck_assert_str_eq(observe(bench, 200).cause.detail, "exited with 2");
+	const struct activity failed = observe(bench, 200);
+	ck_assert_str_eq(failed.cause.detail, "exited with 2");
 	bench->app.state = RESOURCE_FAILED;
 	ck_assert_int_eq(observe(bench, 201).broke_at.ns, at_s(201).ns);
 	ck_assert_int_eq(observe(bench, 202).broke_at.ns, at_s(201).ns);
