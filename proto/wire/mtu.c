@@ -32,8 +32,8 @@ bool mtu_is_too_small(const struct mtu_path *path)
 	return path->unanswered > MTU_PROBES_LOST;
 }
 
-bool mtu_probe(struct mtu_path *path, bool works, uint32_t incarnation, struct instant now,
-               uint8_t probe[MESSAGE_BYTES])
+bool mtu_probe(struct mtu_path *path, bool works, struct span silence, uint32_t incarnation,
+               struct instant now, uint8_t probe[MESSAGE_BYTES])
 {
 	const bool retries = path->unanswered > 0 && !mtu_is_too_small(path);
 
@@ -42,8 +42,11 @@ bool mtu_probe(struct mtu_path *path, bool works, uint32_t incarnation, struct i
 		path->sent_at = now;
 		path->unanswered = 0;
 	}
-	if (instant_since(now, path->sent_at).ns <
-	    span_ms(retries ? MTU_RETRY_MS : MTU_PROBE_MS).ns)
+	const struct span waited = instant_since(now, path->sent_at);
+
+	/* A dead peer counts as heard for a lease, which may outlast all the retries. So a probe
+	 * counts as lost only once a heartbeat has arrived after it. */
+	if (waited.ns < span_ms(retries ? MTU_RETRY_MS : MTU_PROBE_MS).ns || silence.ns > waited.ns)
 		return false;
 	path->sent.seq++;
 	path->sent_at = now;

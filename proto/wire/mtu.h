@@ -29,9 +29,10 @@ struct mtu_path {
 /* Returns whether this member, rather than `peer`, sends the MTU probes between the two. */
 bool mtu_is_prober(const struct setup *setup, uint8_t peer);
 /* If a probe is due, writes it and returns true. `works` says whether heartbeats pass in both
- * directions; while they do not, nothing is sent or reported. */
-bool mtu_probe(struct mtu_path *path, bool works, uint32_t incarnation, struct instant now,
-               uint8_t probe[MESSAGE_BYTES]);
+ * directions; while they do not, nothing is sent or reported. `silence` is the time since a
+ * heartbeat last arrived on the path. */
+bool mtu_probe(struct mtu_path *path, bool works, struct span silence, uint32_t incarnation,
+               struct instant now, uint8_t probe[MESSAGE_BYTES]);
 /* Takes any authentic message that arrived on the path from a peer in that incarnation. Returns
  * true if the message is a new probe, and has then written the echo. */
 bool mtu_receive(struct mtu_path *path, const struct message *message, uint32_t incarnation,
