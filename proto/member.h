@@ -155,6 +155,8 @@ void member_view_peer(const struct member *m, uint8_t member, struct instant now
 struct vote_view {
 	struct span age;  /* the time since the vote arrived */
 	struct span took; /* the time from the heartbeat that asked for the vote until it arrived */
+	/* the part of `took` in which the voter was still heard without the vote */
+	struct span awaited;
 };
 
 /* Describes the newest vote of `peer` for this member's claim at `epoch`, as of the last step.

@@ -46,6 +46,15 @@ static bool is_same_grant(const struct peer_role_report *before, const struct ro
 	       stamp_equal(before->report.by, report->by);
 }
 
+static struct instant other_vote_at(const struct peer_role_report *before,
+                                    const struct role_report *report, const struct heartbeat *page)
+{
+	if (is_same_grant(before, report))
+		return before->other_vote_at;
+	return before->known && before->stamp.incarnation == page->stamp.incarnation ? before->at
+	                                                                             : INSTANT_PAST;
+}
+
 /* Returns when the vote of the peer that sent `page` will be free. The peer's promise ran from when
  * it heard the holder's page `by`, and its echo of the holder dates that moment. */
 static struct instant vote_free_at(const struct step *step, uint8_t r,
@@ -156,6 +165,7 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 	    .penalty_fell_at = penalty_fell_at(heard, report, step->now),
 	    .fresh_until = fresh_until,
 	    .same_since = since,
+	    .other_vote_at = other_vote_at(heard, report, page),
 	    .promise = release_promise(page->timing, report),
 	    .usual_promise = timing_promise(page->timing),
 	    .vote_free_at = free_at,

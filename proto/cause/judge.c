@@ -253,6 +253,10 @@ bool causes_votes_were_late(const struct member *m, uint8_t role, uint64_t epoch
 		if (p == m->setup->self || !voters_contain(&m->voters, m->setup->members[p].id) ||
 		    m->peers[p].abstaining || !member_view_vote(m, role, epoch, p, &vote))
 			continue;
+		/* After a cut or a restart, a prompt vote is reported late. A vote was slow only if
+		 * its voter was heard without it long after the question. */
+		if (vote.took.ns > half && vote.awaited.ns <= half / 2)
+			continue;
 		voting += vote.age.ns < half ? 1 : 0;
 		is_late |= vote.took.ns > half;
 	}
@@ -329,18 +333,6 @@ static void describe_voters(const struct causes *causes, struct cause *cause, st
 	             own_name(causes));
 }
 
-/* A daemon that has just started reports the last vote of the one before it, which looks late. */
-static bool has_new_peer(const struct causes *causes)
-{
-	const struct member *m = causes->member;
-
-	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (causes->peers[p].incarnation != 0 &&
-		    instant_since(m->now, causes->peers[p].since).ns < m->timing.lease.ns)
-			return true;
-	return false;
-}
-
 /* Votes also look late to a process that was not running when they arrived. */
 static void describe_late_votes(const struct causes *causes, struct cause *cause)
 {
@@ -384,7 +376,7 @@ static void describe_expiry(const struct causes *causes, struct cause *cause,
 		cause_append(cause,
 		             "the lease of %s ended early, because of a later owner or new voters",
 		             own_name(causes));
-	} else if (causes_votes_were_late(m, cause->role, cause->epoch) && !has_new_peer(causes)) {
+	} else if (causes_votes_were_late(m, cause->role, cause->epoch)) {
 		describe_late_votes(causes, cause);
 	} else {
 		describe_voters(causes, cause, half);

@@ -55,8 +55,10 @@ bool member_view_vote(const struct member *m, uint8_t role, uint64_t epoch, uint
 	if (!heard->known || !peer_same_voters(m, peer) || report->holder != m->self_id ||
 	    report->granted != epoch || report->by.incarnation != m->incarnation || sent == NULL)
 		return false;
-	*view = (struct vote_view){until(heard->same_since, m->now),
-	                           until(sent->at, heard->same_since)};
+	*view = (struct vote_view){
+	    .age = until(heard->same_since, m->now),
+	    .took = until(sent->at, heard->same_since),
+	    .awaited = until(sent->at, instant_later(sent->at, heard->other_vote_at))};
 	return true;
 }
 

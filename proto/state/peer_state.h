@@ -26,6 +26,8 @@ struct peer_role_report {
 	struct instant fresh_until;
 	/* since when the peer's vote has named the same holder and page */
 	struct instant same_since;
+	/* when that incarnation of the peer last reported another vote, or INSTANT_PAST */
+	struct instant other_vote_at;
 	struct span promise;         /* how long a grant to the peer's claim binds a voter */
 	struct span usual_promise;   /* the same without a release of the claim's own */
 	struct instant vote_free_at; /* an estimate of when this member can get the peer's vote */
