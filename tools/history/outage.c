@@ -636,6 +636,17 @@ static bool reports_loss(const struct pass *pass, const struct journal_entry *en
 	        incident_is_cut(&pass->now, entry->peer, incident_index(&pass->now, entry)));
 }
 
+/* Returns whether the entry is the start of the owner's next daemon, after a release whose end the
+ * previous daemon did not live to write. */
+static bool follows_release(const struct incident *now, size_t index)
+{
+	if (!matches(now, index, (struct wanted_entry){"daemon-started", now->from, nullptr}))
+		return false;
+	const struct journal_entry *releasing =
+	    incident_last(now, index, (struct wanted_entry){"releasing", now->from, nullptr});
+	return releasing != nullptr && releasing->epoch == now->epoch && find_loss(now) == nullptr;
+}
+
 /* Processes one entry. Returns true if the outage in pass->now ends with this entry. */
 static bool advance(struct pass *pass, size_t index)
 {
@@ -653,7 +664,7 @@ static bool advance(struct pass *pass, size_t index)
 		if (start == NULL)
 			return may_have_served(now, entry);
 	}
-	if (shows_loss(pass, entry) || reports_loss(pass, entry))
+	if (shows_loss(pass, entry) || reports_loss(pass, entry) || follows_release(now, index))
 		go_down(pass, index);
 	if (!is_of(entry, now->role, pass->owner))
 		return false;
