@@ -207,8 +207,11 @@ static void set_wanted(struct step *step, uint8_t r, const struct asked *asked)
 	enum wanted wanted = asked->request->kind == REQUEST_STOP ? WANTED_STOPPED : WANTED_STARTED;
 	if (role->claim.state == CLAIM_RELEASING || record_is_last(&role->record))
 		return; /* the next owner will carry out the command */
+	/* The next owner may have heard the request, and would carry it out in spite of a refusal.
+	 * So the request waits its turn, unless the command before it will take long. */
 	if (role->operation.active) {
-		give_verdict(step, asked, VERDICT_BUSY, 0, 0);
+		if (request_is_seed(role->operation.kind) || step->m->disk_fails)
+			give_verdict(step, asked, VERDICT_BUSY, 0, 0);
 		return;
 	}
 	bool already = role->record.wanted == wanted;
