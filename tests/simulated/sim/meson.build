@@ -96,6 +96,7 @@ test('restarts', executable('test_restarts', 'test_restarts.c', dependencies: [s
 progress = executable('test_progress', 'test_progress.c', dependencies: simulation,
   link_args: '-Wl,--wrap=member_step,--wrap=member_next_page')
 test('progress', progress, suite: 'sim', timeout: 300)
+test('progress-stop-behind-a-start', progress, args: ['1', '86439'], suite: 'sim')
 test('progress-more', progress, args: ['100000'], suite: ['sim', 'long'], timeout: 0)
 
 test('read_only',
@@ -126,6 +127,15 @@ subdir('resources')
 subdir('causes')
 test_causes = executable('test_causes', 'test_causes.c', dependencies: causes)
 test('causes', test_causes, suite: 'sim', timeout: 600)
+foreach name, seed : {
+  'old-votes-after-a-cut': '49991',
+  'old-vote-of-a-distant-voter': '56005',
+  'old-vote-after-a-restart': '59931',
+  'successor-dies-as-it-comes-up': '49833',
+  'owner-dies-as-it-releases': '65545',
+}
+  test('causes-' + name, test_causes, args: ['--first', seed, '--seeds', '1'], suite: 'sim')
+endforeach
 test('causes-more', test_causes, args: ['--first', '1001', '--seeds', '10000'],
   suite: ['sim', 'release'], timeout: 600, priority: 2)
 test('causes-fresh', find_program('campaign'), args: [test_causes, '--seeds', '100000'],

@@ -290,6 +290,8 @@ void truth_exit(uint8_t host, enum last_exit exit)
 		/* An owner that has not written of its role cannot recall it. */
 		if (exit != EXIT_WAS_ORDERLY && own->began > written)
 			own->is_unwritten = true;
+		if (exit != EXIT_WAS_ORDERLY && own->up_at > written)
+			own->is_up_unwritten = true;
 		own->exits |= if_so(exit == EXIT_WAS_KILL, CAUSE_KILLED) |
 		              if_so(exit == EXIT_WAS_POWER_LOSS, CAUSE_POWER_LOST) |
 		              if_so(exit == EXIT_WAS_ORDERLY, CAUSE_NOT_RUNNING);
@@ -392,11 +394,12 @@ const struct ownership *truth_find(const char *role, const char *owner, int64_t 
 }
 
 /* Returns when the work on the role was over: when it was up again or, after a stop that no start
- * has followed, when it was down. */
+ * has followed, when it was down. If a successor crashes before it has written that the role is up,
+ * the outage in the journals includes that crash. */
 static int64_t end_of_work(const struct ownership *own)
 {
 	for (const struct ownership *next = own + 1; next < ownerships + ownership_count; next++)
-		if (next->role == own->role && next->up_at != 0)
+		if (next->role == own->role && next->up_at != 0 && !next->is_up_unwritten)
 			return next->up_at;
 	bool is_wanted = !bits_have(own->reasons, CAUSE_STOPPED);
 

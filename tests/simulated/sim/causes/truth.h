@@ -34,6 +34,7 @@ struct ownership {
 	unsigned starts_before;    /* how often the host had started the role */
 	bool is_orderly;           /* the owner began to release the role while it had the lease */
 	bool is_unwritten;         /* the owner crashed before its journal had the ownership */
+	bool is_up_unwritten;      /* it crashed before its journal said that the role was up */
 	uint64_t reasons;          /* the codes that were true when it did */
 	uint16_t movers, stoppers; /* the members on which those commands were typed */
 	uint64_t exits;            /* the codes of how daemons ended before the release was over */
