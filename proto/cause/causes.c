@@ -200,10 +200,13 @@ static void note_return(struct causes *causes, uint8_t sender, const struct hear
 }
 
 /* A record beyond the known epochs would pass for the last change for good. But after a reboot, the
- * owner's journal may be all that is left of its epoch. */
+ * owner's journal may be all that is left of its epoch. And a member that has just booted knows
+ * only a bound on the epochs at first, and a sender that is leaving will not repeat the record. */
 static bool is_plausible(const struct member *m, uint8_t sender, const struct cause *cause)
 {
-	return cause->epoch <= m->roles[cause->role].voter.seen ||
+	const uint64_t seen = m->roles[cause->role].voter.seen;
+
+	return cause->epoch <= seen || (seen == 0 && cause->epoch <= m->reserved_epoch) ||
 	       (cause->owner == sender && cause_row(cause->code)->origin == ORIGIN_RECALLED);
 }
 

@@ -133,6 +133,7 @@ foreach name, seed : {
   'old-vote-after-a-restart': '59931',
   'successor-dies-as-it-comes-up': '49833',
   'owner-dies-as-it-releases': '65545',
+  'record-before-the-first-report': '68617',
 }
   test('causes-' + name, test_causes, args: ['--first', seed, '--seeds', '1'], suite: 'sim')
 endforeach
