@@ -181,8 +181,7 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 	else if (!is_put_off)
 		voter_raise_seen(&m->roles[r].voter, report->top);
 	/* Only a fresh page changes votes, even for `none`: a sender whose disk was lost may have
-	 * used its numbers before, and a replayed page of that incarnation may be newer by
-	 * number. */
+	 * used its numbers before, so a replayed page of that incarnation may seem newer. */
 	if (report->is_candidate && report->claim != CLAIM_NONE && is_fresh)
 		hear_claim(step, r, sender);
 	else if (report->is_candidate && report->claim == CLAIM_NONE &&

@@ -70,6 +70,7 @@ tools_sources = import_sources + files(
   'history/merge.c',
   'history/older.c',
   'history/outage.c',
+  'history/outage_find.c',
   'history/tar.c',
   'operate/copies.c',
   'operate/drain.c',

@@ -34,6 +34,7 @@ if get_option('fuzzers')
       '../../daemon/journal/cause_entry.c',
       '../../daemon/journal/entry.c',
       '../../tools/history/outage.c',
+      '../../tools/history/outage_find.c',
       '../../tools/history/explain.c',
       '../../daemon/peers/bulletin.c',
       '../../daemon/platform/common.c',
