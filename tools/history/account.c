@@ -7,6 +7,7 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "config/text.h"
@@ -259,6 +260,28 @@ static bool is_failure(const struct incident *incident, const struct journal_ent
 	       (entry_is_any(entry, failures) || entry_is_failure(entry));
 }
 
+/* A resource that goes down in a maintenance is logged as failed only when the maintenance ends,
+ * together with all others that are down by then. Returns whether the entry at `index` is one of
+ * those. */
+static bool is_held_back(const struct incident *incident, size_t index)
+{
+	const enum cause_code code = incident->interruption.code;
+
+	if ((code != CAUSE_RESOURCE_FAILED && code != CAUSE_STOPPED_BY_HAND) ||
+	    incident->loss == nullptr || !incident_is_old_failure(incident, index))
+		return false;
+	for (size_t i = incident->sign; i < incident->end; i++) {
+		const struct journal_entry *entry = &incident->entries[i];
+
+		if (strcmp(entry->role, incident->role) == 0 &&
+		    strcmp(entry->resource, incident->loss->resource) == 0 &&
+		    incident_is_old_failure(incident, i))
+			return llabs(entry->time_ms - incident->entries[index].time_ms) <=
+			       COMPARED_MS;
+	}
+	return false;
+}
+
 /* A role that was handed over or started again must come up without a failure or a wait. */
 static bool has_gone_wrong(const struct incident *incident, enum cause_code code)
 {
@@ -286,7 +309,7 @@ static bool has_gone_wrong(const struct incident *incident, enum cause_code code
 			is_stopped = !is_wanted;
 		}
 		if ((is_wanted && is_unplanned_wait(entry)) ||
-		    is_failure(incident, entry, is_stopped))
+		    (is_failure(incident, entry, is_stopped) && !is_held_back(incident, i)))
 			return true;
 	}
 	return false;

@@ -148,14 +148,20 @@ static const struct journal_entry *incident_start_of(const struct incident *inci
 	return start != NULL && incident_index(incident, start) > incident->sign ? start : NULL;
 }
 
+bool incident_is_old_failure(const struct incident *incident, size_t index)
+{
+	const struct journal_entry *entry = &incident->entries[index];
+	return entry_is_failure(entry) && strcmp(entry->reason, "running") == 0 &&
+	       entry->epoch == incident->epoch && incident_start_of(incident, entry) == nullptr;
+}
+
 bool incident_is_attempt(const struct incident *incident, size_t index)
 {
 	const struct journal_entry *entry = &incident->entries[index];
 	if (index <= incident->sign || index >= incident->end || !entry_is_failure(entry))
 		return false;
 	/* A resource that had been running since before the outage did not fail to start. */
-	if (strcmp(entry->reason, "running") == 0 && entry->epoch == incident->epoch &&
-	    incident_start_of(incident, entry) == NULL)
+	if (incident_is_old_failure(incident, index))
 		return false;
 	if (strcmp(entry->role, incident->role) == 0)
 		return !is_first_failure(incident, index);

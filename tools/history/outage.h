@@ -78,6 +78,9 @@ const struct journal_entry *incident_next(const struct incident *incident, size_
 /* Returns whether the entry at `index` is a failed start of the role or of a resource that it
  * shares. */
 bool incident_is_attempt(const struct incident *incident, size_t index);
+/* Returns whether the entry at `index` is a failure of a resource that has not been started since
+ * the outage began. */
+bool incident_is_old_failure(const struct incident *incident, size_t index);
 bool incident_has_journal(const struct incident *incident, const char *member);
 /* Returns whether the member's journal lacks its older entries, so that it does not reach back to
  * the entry at `index`. */

@@ -29,6 +29,9 @@ enum { LINES_MAX = 24, NOW_MS = 100000 };
 #define CUT_OFF " peer=alpha reason=cut-off" BECAUSE "alpha was cut off"
 #define SILENT  " peer=beta reason=silent" BECAUSE "beta fell silent"
 #define CRASHED " interruption=7 peer=alpha reason=interrupted" BECAUSE "resource app: exited"
+#define MAINTAINED                                                                                 \
+	UP_ON_ALPHA, "5000 alpha interrupted 1 reason=failed resource=app",                        \
+	    "5000 alpha cause 1 planned=1" CRASHED
 
 /* A line is "MS MEMBER EVENT EPOCH KEY=VALUE... :TEXT"; with an epoch it is about web. */
 static const struct story {
@@ -371,6 +374,31 @@ static const struct story {
 	.outage = "web was down for at least 4989 ms: from the first sign of it until it was up on "
 		  "alpha.",
 	.more = "Older entries of the journal of beta are not available.",
+    },
+    {
+	/* The end of a maintenance reports what went down during it. */
+	.lines = {MAINTAINED, "8000 alpha resource-failed 1 reason=running resource=db",
+                  "8001 alpha resource-failed 1 reason=running" EXITED, "8200 alpha restored 1"},
+	.attempts = "",
+	.is_planned = true,
+    },
+    {
+	/* So it does for a service that was stopped by hand. */
+	.lines = {UP_ON_ALPHA, "5000 alpha interrupted 1 reason=stopped resource=app",
+                  "5000 alpha cause 1 planned=1 interruption=7 peer=alpha reason=stopped-by-hand",
+                  "8000 alpha resource-failed 1 reason=running" EXITED, "8200 alpha restored 1"},
+	.is_planned = true,
+    },
+    {
+	/* A start that fails after the maintenance is a failure. */
+	.lines = {MAINTAINED, "8000 alpha resource-failed 1 reason=running" EXITED,
+                  "8005 alpha resource-failed 1" EXITED, "8200 alpha restored 1"},
+	.attempts = "1 attempt to start the role failed: app on alpha.",
+    },
+    {
+	/* So is that of a resource outside the maintenance. */
+	.lines = {MAINTAINED, "6000 alpha resource-failed 1 reason=running resource=db",
+                  "8000 alpha resource-failed 1 reason=running" EXITED, "8200 alpha restored 1"},
     },
 };
 
