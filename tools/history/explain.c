@@ -350,7 +350,8 @@ static void write_partition(const struct incident *incident, char *out)
 {
 	const struct journal_entry *loss = incident->loss;
 	if (incident->onset != ONSET_SILENCE || !incident->is_up || loss == NULL ||
-	    incident_index(incident, loss) >= incident->end || incident_pause(incident) != NULL)
+	    incident->was_unattended || incident_index(incident, loss) >= incident->end ||
+	    incident_pause(incident) != NULL)
 		return;
 	describe(out, "\nClients that could still reach %s were served longer, and waited ",
 	         incident->from);

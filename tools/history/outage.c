@@ -429,8 +429,30 @@ static void begin_unrecorded(struct incident *incident)
 	}
 }
 
+/* Sets the start of an outage that only the owner's next daemon recorded, and returns false for any
+ * other outage. That daemon cannot know how long the role served without its predecessor, so the
+ * outage begins with the last sign of life. */
+static bool begin_without_daemon(struct incident *incident)
+{
+	const struct journal_entry *loss = incident->loss;
+	const struct wanted_entry start = {"daemon-started", incident->from, nullptr};
+	const bool has_expired = entry_is(loss, "lease-over");
+	const struct journal_entry *restart =
+	    has_expired ? incident_restart(incident)
+			: incident_last(incident, incident_index(incident, loss), start);
+	if (restart == nullptr || (!has_expired && restart < &incident->entries[incident->sign]))
+		return false;
+	const struct journal_entry *silence =
+	    find_silence(incident, restart->time_ms, restart->time_ms - SAME_MS);
+	if (silence == nullptr && !has_expired)
+		return false;
+	incident->silence = silence != nullptr ? silence : loss;
+	begin_at(incident, ONSET_SILENCE, incident->silence);
+	return true;
+}
+
 /* Sets the start of an outage in which the lease expired. Clients lose a partitioned host at once,
- * but a host that only lacks votes or its daemon serves them until the lease expires. */
+ * but a host that only lacks votes serves them until the lease expires. */
 static void begin_without_lease(struct incident *incident)
 {
 	const struct journal_entry *loss = incident->loss;
@@ -443,9 +465,8 @@ static void begin_without_lease(struct incident *incident)
 	const struct journal_entry *stood =
 	    incident_last(incident, incident_index(incident, loss),
 	                  (struct wanted_entry){"clock-stood", incident->from, NULL});
-	if (incident_restart(incident) != NULL ||
-	    (!was_paused &&
-	     (incident_votes_were_late(incident) || incident_absent_voter(incident) != NULL))) {
+	if (!was_paused &&
+	    (incident_votes_were_late(incident) || incident_absent_voter(incident) != NULL)) {
 		const struct journal_entry *votes =
 		    incident_next(incident, incident_index(incident, loss),
 		                  (struct wanted_entry){"last-votes", incident->from, NULL});
@@ -495,6 +516,8 @@ static void find_beginning(struct incident *incident)
 		begin_at(incident, ONSET_UNKNOWN, &incident->entries[incident->sign]);
 	else if (incident->loss == NULL)
 		begin_unrecorded(incident);
+	else if (begin_without_daemon(incident))
+		incident->was_unattended = true;
 	else if (entry_is(incident->loss, "lease-over"))
 		begin_without_lease(incident);
 	else

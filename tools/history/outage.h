@@ -47,6 +47,7 @@ struct incident {
 	bool is_over; /* false while the role is still down */
 	/* false if the last owner's journal is missing, so that only its votes are known */
 	bool is_up;
+	bool was_unattended; /* the previous owner's daemon was dead when the outage began */
 	enum onset onset;
 	struct window began, ended;
 	/* The records of the interruption with which the outage began, and of why the previous

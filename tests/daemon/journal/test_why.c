@@ -32,6 +32,11 @@ enum { LINES_MAX = 24, NOW_MS = 100000 };
 #define MAINTAINED                                                                                 \
 	UP_ON_ALPHA, "5000 alpha interrupted 1 reason=failed resource=app",                        \
 	    "5000 alpha cause 1 planned=1" CRASHED
+#define TAKEN_OVER                                                                                 \
+	UP_ON_ALPHA, "5000 beta member-lost 0 peer=alpha silent_ms=4000", "5280 beta acquired 2",  \
+	    "5300 beta up 2"
+#define SINCE_SILENCE                                                                              \
+	"web was down for 4300 ms: from the loss of contact with alpha until it was up on beta."
 
 /* A line is "MS MEMBER EVENT EPOCH KEY=VALUE... :TEXT"; with an epoch it is about web. */
 static const struct story {
@@ -399,6 +404,32 @@ static const struct story {
 	/* So is that of a resource outside the maintenance. */
 	.lines = {MAINTAINED, "6000 alpha resource-failed 1 reason=running resource=db",
                   "8000 alpha resource-failed 1 reason=running" EXITED, "8200 alpha restored 1"},
+    },
+    {
+	/* The return of a killed daemon, in the next stories, does not shorten this outage. */
+	.lines = {TAKEN_OVER},
+	.outage = SINCE_SILENCE,
+    },
+    {
+	.lines = {TAKEN_OVER, "8000 alpha daemon-started 0 reason=killed",
+                  "8001 alpha interrupted 1 reason=release",
+                  "8001 alpha lease-over 1 silent_ms=7020", "8001 alpha last-votes 1 lease_ms=4000",
+                  "8003 beta member-back 0 peer=alpha"},
+	.outage = SINCE_SILENCE,
+    },
+    {
+	/* The next daemon finds the service dead. */
+	.lines = {TAKEN_OVER, "8000 alpha daemon-started 0 reason=killed",
+                  "8001 alpha interrupted 1 reason=failed",
+                  "8001 alpha lease-over 1 silent_ms=7020", "8003 beta member-back 0 peer=alpha"},
+	.outage = SINCE_SILENCE,
+    },
+    {
+	/* It is back before the others miss it, and cannot say that any client was served. */
+	.lines = {UP_ON_ALPHA, "4900 alpha daemon-started 0 reason=killed",
+                  "4901 alpha lease-over 1 silent_ms=3901", "4901 alpha last-votes 1 lease_ms=4000",
+                  "5280 beta acquired 2", "5300 beta up 2"},
+	.outage = SINCE_SILENCE,
     },
 };
 
