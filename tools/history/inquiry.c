@@ -95,7 +95,9 @@ enum code inquiry_read(struct inquiry *inquiry, struct error *error)
 		return error->code;
 	if (code != CODE_OK)
 		(void)snprintf(inquiry->self, sizeof inquiry->self, "%s", found->self);
-	return take_journals(inquiry, found, written, error);
+	TRY(take_journals(inquiry, found, written, error));
+	entries_name_roles(entries);
+	return CODE_OK;
 }
 
 struct status *inquiry_status(const struct inquiry *inquiry, const char *member)

@@ -41,3 +41,7 @@ bool merge_wait(unsigned *waits);
 /* Collects from a member's journal `document` the dates that are needed to correct the times of its
  * entries. */
 void merge_find_dates(const cJSON *document, struct dates *dates);
+
+/* A member writes the id of a role that its configuration lacks. Replaces each such id with the
+ * role's name, if another entry has it. */
+void entries_name_roles(struct entries *entries);

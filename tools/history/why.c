@@ -149,6 +149,8 @@ static void print_outage(const struct outage_list_outage *outage, const struct p
 	paint_text(paint, "%s %s  %s: %s, ", time, zone, outage->role, kind_of(outage));
 	if (ended_ms == 0)
 		paint_text(paint, "not over\n");
+	else if (ended_ms == began_ms)
+		paint_text(paint, "0ms\n");
 	else
 		paint_text(paint, "%s\n", span_string_rounded(span_ms(ended_ms - began_ms)).text);
 	paint_sentence(paint, outage->recorded && !outage->planned ? PAINT_WARN : PAINT_PLAIN, ' ',

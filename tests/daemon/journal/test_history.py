@@ -11,6 +11,7 @@ diff. After a change of what the daemon writes, first capture the faults again:
     FAILOVERD_CAPTURE=1 /usr/bin/python3 -m pytest tests/real/netns/*/test_{why,fencing}.py
 """
 
+import ctypes
 import itertools
 import json
 import os
@@ -126,6 +127,33 @@ def test_a_vote_that_waited_for_a_frozen_owner_does_not_shorten_the_outage(tmp_p
     assert re.search(r"last votes: .*\(took \d{4} ms\)", story)
     down, frozen = re.search(r"\+(\d+) ms  alpha  .* not scheduled for (\d+) ms", story).groups()
     assert int(down) >= int(frozen), story
+
+
+def write_journal(path, *entries):
+    """Writes a journal of w1, with an entry each second."""
+    sodium, text = ctypes.CDLL("libsodium.so.23"), ""
+    for i, fields in enumerate(entries, 1):
+        entry = {"v": 1, "seq": i, "time": f"2026-01-01T00:00:{i:02}.000Z", "level": "info"}
+        entry |= {"clock_ms": i * 1000, "boot": 1, "member": "w1", **fields}
+        line = json.dumps(entry, separators=(",", ":"))[:-1]
+        digest = ctypes.create_string_buffer(8)
+        sodium.crypto_shorthash(digest, line.encode(), ctypes.c_ulonglong(len(line)), bytes(16))
+        text += f'{line},"sum":"{digest.raw.hex()}"}}\n'
+    (path / "journal.jsonl").write_text(text)
+
+
+@pytest.mark.ci
+def test_a_role_that_was_seen_before_its_name_is_listed_once(tmp_path):
+    db, other = "role-f9971db4de9ef9e6", "role-0123456789abcdef"
+    seen = {"event": "owner-seen", "epoch": 1001, "peer": "beta"}
+    write_journal(
+        tmp_path,
+        *({**seen, "role": role, "text": f"{role}: beta owns it"} for role in (other, db, "db")),
+    )
+    places = "--state-dir", tmp_path, "--run-dir", tmp_path
+    listed = re.findall(r"^\w.*  (\S+): (.*)$", failoverd("why", "--all", *places).out, re.M)
+    assert listed == [("db", "first start, 0ms"), (other, "first start, 0ms")]
+    assert "+0 ms  w1  beta owns it\n" in failoverd("why", "db", *places).out
 
 
 # --- real daemons
