@@ -216,6 +216,26 @@ static void add_data_loss(struct account *account, const struct incident *incide
 		say(account, ", on %s", loss->asked_on);
 }
 
+/* Quotes the first record of a later owner on which the role failed. A repeated failure on the
+ * previous owner says nothing new. */
+static void add_failed_start(struct account *account, const struct incident *incident)
+{
+	for (size_t i = incident->sign; incident->from[0] != '\0' && i < incident->end; i++) {
+		const struct journal_entry *entry = &incident->entries[i];
+
+		if (entry->epoch <= incident->epoch || strcmp(entry->role, incident->role) != 0 ||
+		    (incident->ending.code == CAUSE_FAILED &&
+		     strcmp(entry->peer, incident->from) == 0))
+			continue;
+		const struct recorded record = cause_entry_read(entry);
+
+		if (record.code == CAUSE_FAILED) {
+			say(account, "; then %s", record.text);
+			return;
+		}
+	}
+}
+
 static void add_observations(struct account *account, const struct incident *incident)
 {
 	const struct journal_entry *fenced = last_of(incident, "fenced", incident->from);
@@ -226,6 +246,7 @@ static void add_observations(struct account *account, const struct incident *inc
 		say(account, "; it was fenced");
 	if (stuck != nullptr && incident_index(incident, stuck) < incident->end)
 		say(account, "; stopping the role failed on %s: %s", stuck->member, stuck->text);
+	add_failed_start(account, incident);
 	add_data_loss(account, incident);
 	if (!incident->is_over)
 		add_obstacle(account, incident);

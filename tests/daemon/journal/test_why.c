@@ -128,7 +128,8 @@ static const struct story {
 	.lines = {SEEN_ON_BETA, "1000 alpha cause 1" MOVED,
                   "1500 alpha cause 2 peer=gamma reason=failed" BECAUSE "it failed on gamma",
                   "2000 alpha acquired 3", "2010 alpha up 3"},
-	.cause = "web went from beta to alpha: it was moved by an operator, on w1",
+	.cause = "web went from beta to alpha: it was moved by an operator, on w1; then it failed "
+                 "on gamma",
     },
     {
 	/* The owner's record wins over what the others saw, whichever came first. */
@@ -430,6 +431,30 @@ static const struct story {
                   "4901 alpha lease-over 1 silent_ms=3901", "4901 alpha last-votes 1 lease_ms=4000",
                   "5280 beta acquired 2", "5300 beta up 2"},
 	.outage = SINCE_SILENCE,
+    },
+    {
+	/* The role is still down after a drain. */
+	.lines = {SEEN_ON_BETA,
+                  "1000 alpha cause 1" PLANNED " peer=beta reason=drained" BECAUSE
+                  "beta was drained",
+                  "1010 alpha acquired 2", "1500 alpha cause 2" FAILED, "1501 w1 cause 2" FAILED,
+                  "1510 alpha released 2"},
+	.question = {.is_majority = true},
+	.cause = "web is down: beta was drained; then it failed on alpha",
+    },
+    {
+	/* The start fails after a takeover. */
+	.lines = {SEEN_ON_BETA, "5000 alpha cause 1" SILENT, "5005 alpha fenced 0 peer=beta",
+                  "5010 alpha acquired 2", "5500 alpha cause 2" FAILED, "5510 alpha released 2"},
+	.question = {.is_majority = true},
+	.cause = "web is down: beta fell silent; it was fenced; then it failed on alpha",
+    },
+    {
+	/* A second failure on the same node is not quoted. */
+	.lines = {UP_ON_ALPHA, "5000 alpha cause 1" FAILED, "5004 alpha released 1",
+                  "9000 alpha acquired 2", "9500 alpha cause 2" FAILED, "9510 alpha released 2"},
+	.question = {.is_majority = true},
+	.cause = "web is down: it failed on alpha",
     },
 };
 
