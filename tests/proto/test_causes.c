@@ -232,6 +232,8 @@ END_TEST
 
 START_TEST(a_clock_that_stood_is_the_cause_even_if_it_is_noticed_later)
 {
+	/* A daemon that has just started would blame the end of the one before it. */
+	s->m.started_at = instant_minus(s->m.now, span_ms(60000));
 	decide((struct decision){.kind = DECISION_LEASE_OVER, .span = span_ms(1)});
 	ck_assert_int_eq(causes_last(causes, CLAIM_ROLE)->code, CAUSE_SUPERSEDED);
 	decide((struct decision){
