@@ -8,6 +8,8 @@
 #include <uv.h>
 
 #include "config/dns.h"
+#include "daemon/io/wait.h"
+#include "daemon/platform/platform.h"
 #include "proto/base/clock.h"
 #include "proto/base/error.h"
 #include "proto/base/limits.h"
@@ -18,7 +20,8 @@
 
 static const struct cli_option stay_option = {.name = "--stay",
                                               .value = "TIME",
-                                              .help = "how long the role stays on each node",
+                                              .help =
+                                                  "the least time that the role stays on each node",
                                               .fallback = "0",
                                               .check = option_check_span};
 static const struct cli_option connect_option = {
@@ -230,11 +233,11 @@ struct rehearsal {
 	char home[NAME_BYTES];
 	char nodes[MEMBERS_MAX][NAME_BYTES]; /* the role's other nodes, in configuration order */
 	unsigned count;
-	const char *at; /* where the role is now: `home` or one of `nodes` */
+	const char *at; /* where the rehearsal has last put the role: `home` or one of `nodes` */
 	/* owned; NULL if the outage is taken from the cluster's reports */
 	struct port_watch *watch;
 	struct span longest;
-	bool is_disturbed; /* another operator is moving the role, and takes precedence */
+	bool is_disturbed; /* another operator may have moved the role, and takes precedence */
 };
 
 static void refuse(const char *role, const char *why, const char *more)
@@ -339,21 +342,129 @@ static enum exit_code await_node(const struct rehearsal *rehearsal, const char *
 	return result;
 }
 
-static enum exit_code go(struct rehearsal *rehearsal, const char *to)
+static bool is_by_operator(const struct status_role_change *change)
 {
-	const char *from = rehearsal->at;
-	struct span outage = {0};
+	return change->cause == STATUS_ROLE_CHANGE_CAUSE_MOVED ||
+	       change->cause == STATUS_ROLE_CHANGE_CAUSE_DRAINED ||
+	       change->cause == STATUS_ROLE_CHANGE_CAUSE_STOPPED;
+}
+
+/* Returns whether the record says why the role has left `node`. Until there is a new owner, the
+ * record may still be that of the rehearsal's own move. */
+static bool has_cause(const struct status_role *role, const char *node)
+{
+	return role->change.recorded &&
+	       (text_is_set(role->owner) || strcmp(role->change.node, node) == 0);
+}
+
+/* Refuses with the recorded cause if the role is no longer where the rehearsal has put it, or if
+ * it was seen to leave. */
+static enum exit_code check_presence(struct rehearsal *rehearsal, bool has_left)
+{
+	[[gnu::cleanup(cleanup_status)]] struct status *status = nullptr;
+	const struct options *options = rehearsal->options;
+	const enum exit_code result = client_status(options, &status);
+	const struct status_role *role = status_role_named(&status->roles, rehearsal->role);
+	const struct status_role_change *change = &role->change;
+	const bool is_recorded = has_cause(role, rehearsal->at);
+
+	if (result != EXIT_DONE || (!has_left && strcmp(role->owner, rehearsal->at) == 0))
+		return result;
+	/* The return lets a failback take place that was pending before the rehearsal. */
+	if (is_recorded && rehearsal->at == rehearsal->home &&
+	    change->cause == STATUS_ROLE_CHANGE_CAUSE_FAILBACK)
+		return EXIT_DONE;
+	/* Without a record, a move back might undo an operator's move. */
+	rehearsal->is_disturbed = !is_recorded || is_by_operator(change);
+	if (is_recorded && change->cause == STATUS_ROLE_CHANGE_CAUSE_MOVED)
+		refuse(rehearsal->role,
+		       "the rehearsal stops, because another operator moved the role to ",
+		       text_or(role->owner, "another node"));
+	else
+		command_complain(options, "rehearse",
+		                 "%s: the rehearsal stops, because the role has left %s: %s",
+		                 rehearsal->role, rehearsal->at,
+		                 is_recorded ? change->text
+		                             : "this member has no record of the cause");
+	return EXIT_REFUSED;
+}
+
+struct stay {
+	const struct rehearsal *rehearsal;
+	struct await await;
+	bool has_left;
+};
+
+/* Ends the wait once the role has left its node, and either the cause or a new owner is known. */
+static bool note_departure(void *context, const struct status *status)
+{
+	struct stay *stay = context;
+	const char *at = stay->rehearsal->at;
+	const struct status_role *role = status_role_named(&status->roles, stay->rehearsal->role);
+
+	if (strcmp(role->owner, at) != 0 && (text_is_set(role->owner) || has_cause(role, at))) {
+		stay->has_left = true;
+		stay->await.until = platform_now();
+	}
+	return true;
+}
+
+/* Waits until the role has settled on its node and --stay has passed. Fails if the role or one of
+ * its critical resources has failed there after `since`, or if the role has left. */
+static enum exit_code await_stay(struct rehearsal *rehearsal, struct instant since)
+{
+	constexpr int64_t ASK_AGAIN_MS = 1000;
+	const struct options *options = rehearsal->options;
+	const struct instant end = wait_deadline(option_span(options, &stay_option));
+	struct awaited goal = {.kind = GOAL_DEFINITION,
+	                       .role = rehearsal->role,
+	                       .node = rehearsal->at,
+	                       .since = since,
+	                       .must_settle = true};
+	struct stay stay = {.rehearsal = rehearsal,
+	                    .await = {.goals = &goal,
+	                              .count = 1,
+	                              .limit = options->timeout,
+	                              .context = &stay,
+	                              .watch = note_departure}};
 	struct error error;
+	enum code code;
+
+	/* A goal ends when it is reached, so only a new one sees a later failure. */
+	do
+		code = await_goals(options, &stay.await, &error);
+	while (code == CODE_OK && !stay.has_left && wait_again(end, ASK_AGAIN_MS));
+	if (code != CODE_OK && !(stay.has_left && stay.await.is_expired))
+		return await_complain(options, "rehearse", &stay.await, rehearsal->role, &error);
+	if (goal.result.is_partial)
+		command_complain(options, "rehearse", "%s", goal.result.text);
+	return check_presence(rehearsal, stay.has_left);
+}
+
+/* Sets *outage as struct move_order describes it. */
+static enum exit_code move_to(const struct rehearsal *rehearsal, const char *to,
+                              struct span *outage)
+{
 	const struct status_role *before =
 	    status_role_named(&rehearsal->status->roles, rehearsal->role);
 	const struct move_order order = {.role = rehearsal->role,
 	                                 .target = to,
 	                                 .returns = to == rehearsal->home && !before->placed,
-	                                 .outage = &outage};
+	                                 .outage = outage};
+
+	return move_and_wait(rehearsal->options, &order);
+}
+
+static enum exit_code go(struct rehearsal *rehearsal, const char *to)
+{
+	const char *from = rehearsal->at;
+	struct span outage = {0};
+	struct error error;
 	enum exit_code result = await_node(rehearsal, to);
+	const struct instant began = platform_now();
 
 	if (result == EXIT_DONE)
-		result = move_and_wait(rehearsal->options, &order);
+		result = move_to(rehearsal, to, &outage);
 	/* Note that the role has reached the target even if the move failed: the failure may be a
 	 * follower's. */
 	if (outage.ns > 0)
@@ -361,9 +472,9 @@ static enum exit_code go(struct rehearsal *rehearsal, const char *to)
 	if (result != EXIT_DONE)
 		return result;
 	if (outage.ns == 0) {
-		refuse(rehearsal->role,
-		       "the rehearsal stops, because another operator moved the role to ", to);
-		rehearsal->is_disturbed = true;
+		if (check_presence(rehearsal, false) == EXIT_DONE)
+			refuse(rehearsal->role,
+			       "the rehearsal stops, because the role was already on ", to);
 		return EXIT_REFUSED;
 	}
 	if (rehearsal->watch != NULL &&
@@ -375,8 +486,19 @@ static enum exit_code go(struct rehearsal *rehearsal, const char *to)
 		rehearsal->longest = outage;
 	(void)printf("%s -> %s: %.1f ms\n", from, to, (double)outage.ns / 1e6);
 	(void)fflush(stdout);
-	uv_sleep((unsigned)(option_span(rehearsal->options, &stay_option).ns / 1000000));
-	return EXIT_DONE;
+	return await_stay(rehearsal, began);
+}
+
+/* Returns the role to its original node after a failure, wherever the failure has left it. */
+static void put_back(const struct rehearsal *rehearsal)
+{
+	struct span outage = {};
+
+	procedure_recover(rehearsal->options, rehearsal->role);
+	if (await_node(rehearsal, rehearsal->home) == EXIT_DONE &&
+	    move_to(rehearsal, rehearsal->home, &outage) == EXIT_DONE)
+		refuse(rehearsal->role, "the rehearsal has failed; the role is back on ",
+		       rehearsal->home);
 }
 
 static enum exit_code return_displaced(const struct rehearsal *rehearsal)
@@ -402,11 +524,10 @@ static enum exit_code tour(struct rehearsal *rehearsal)
 	rehearsal->at = rehearsal->home;
 	for (unsigned i = 0; i < rehearsal->count && result == EXIT_DONE; i++)
 		result = go(rehearsal, rehearsal->nodes[i]);
-	/* Move the role back to its original node, even after a failure. */
-	if (rehearsal->at != rehearsal->home && !rehearsal->is_disturbed) {
-		const enum exit_code back = go(rehearsal, rehearsal->home);
-		result = result == EXIT_DONE ? back : result;
-	}
+	if (result == EXIT_DONE)
+		result = go(rehearsal, rehearsal->home);
+	else if (rehearsal->at != rehearsal->home && !rehearsal->is_disturbed)
+		put_back(rehearsal);
 	if (!rehearsal->is_disturbed && return_displaced(rehearsal) != EXIT_DONE)
 		result = EXIT_REFUSED;
 	return result;
@@ -461,6 +582,7 @@ const struct subcommand command_rehearse = {
     .options = {&stay_option, &connect_option, CLIENT_OPTIONS},
     .run = run_rehearse,
     .summary = "move a role through its nodes, and measure the outages",
-    .details = "Refused unless every move is possible. Exit code 1: the role could not run on one "
-	       "of the nodes.",
+    .details =
+	"Refused unless every move is possible. Exit code 1: the role did not stay up on one "
+	"of the nodes.",
 };

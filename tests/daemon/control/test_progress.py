@@ -185,3 +185,54 @@ def test_a_member_of_the_earlier_release_is_judged_by_what_it_does_report(cluste
     refused = cluster.beta.ask("move", "web", "alpha", "--wait")
     assert refused.returncode == REFUSED and "older version" in refused.stderr, refused
     assert cluster.w1.status()["roles"][0]["owner"] == "beta"
+
+
+def crash_on_beta(cluster, before=":"):
+    """Starts a role whose process has no probe, and exits on beta after the command `before`."""
+    program = cluster.path / "picky"
+    program.write_text(
+        '#!/bin/sh\ntest "$FAILOVERD_NODE" = beta || exec /bin/sleep 1000\n'
+        f"{before}\necho cannot bind port 80 >&2\nexit 3\n"
+    )
+    program.chmod(0o755)
+    begin(cluster, "app", f"[resource app]\ntype = process\ncommand = {program}\n{USER}")
+
+
+def assert_failed_on_beta(cluster, code, err):
+    assert code == REFUSED and re.search("failed on beta: .*cannot bind port 80", err), err
+    assert "operator" not in err and "the role is back on alpha" in err, err
+    role = cluster.w1.status()["roles"][0]
+    assert (role["owner"], role["phase"], role["rehearsed"]) == ("alpha", "up", None)
+
+
+@pytest.mark.parametrize("before", ["sleep 0.1", "sleep 1.5"])
+def test_a_rehearsal_fails_where_the_role_does_not_stay_up(cluster, before):
+    crash_on_beta(cluster, before)
+    result = cluster.w1.ask("rehearse", "web")
+    assert_failed_on_beta(cluster, result.returncode, result.stderr)
+
+
+def test_a_rehearsal_fails_where_the_process_exits_at_once(cluster):
+    crash_on_beta(cluster)
+    result = cluster.w1.ask("rehearse", "web")
+    assert result.returncode == REFUSED and "cannot bind port 80" in result.stderr, result
+    role = cluster.w1.status()["roles"][0]
+    assert (role["owner"], role["rehearsed"]) == ("alpha", None), result
+
+
+def test_a_failure_late_in_the_stay_is_not_blamed_on_an_operator(cluster):
+    """The process outlives the time to settle once, and then uses up its restarts."""
+    crash_on_beta(cluster, f"mkdir {cluster.path}/once 2>/dev/null && sleep 6")
+    result = cluster.w1.ask("rehearse", "web", "--stay", "1h")
+    assert_failed_on_beta(cluster, result.returncode, result.stderr)
+
+
+def test_a_rehearsal_gives_the_recorded_cause_when_its_node_shuts_down(cluster):
+    cluster.start().owned("alpha").all_ready()
+    with contextlib.ExitStack() as stack:
+        rehearsal = spawn(stack, cluster.w1, "rehearse", "web", "--stay", "1h")
+        assert rehearsal.stdout.readline().startswith("alpha -> beta: ")
+        cluster.beta.end()
+        _, err = rehearsal.communicate(timeout=PATIENCE)
+    assert rehearsal.returncode == REFUSED and "operator" not in err, err
+    assert re.search("has left beta: .*shut", err), err
