@@ -51,10 +51,19 @@ void role_location_add(cJSON *to, const struct setup *setup, const struct where 
 
 /* --- followers: after each step, a line for each followed role that has changed */
 
-static void notify_follower(const struct followers *followers, const struct follower *follower)
+/* Only a reply has the lease. The client counts it from the time of its request, and so never
+ * overestimates it, however late it reads the line. */
+static void notify_follower(const struct followers *followers, const struct follower *follower,
+                            bool is_reply)
 {
 	cJSON *json = cJSON_CreateObject();
 
+	if (is_reply) {
+		struct role_view view;
+
+		member_view_role(followers->member, follower->role, platform_now(), &view);
+		json_ms(json, "lease_left_ms", view.lease_left);
+	}
 	(void)cJSON_AddBoolToObject(json, "ok", true);
 	(void)cJSON_AddStringToObject(json, "role", followers->setup->roles[follower->role].name);
 	role_location_add(json, followers->setup, &follower->reported);
@@ -91,9 +100,11 @@ static struct follower *find_follower(struct followers *followers,
 void followers_add(struct followers *followers, const struct runner *runner,
                    struct control_client *client, uint8_t role)
 {
-	struct follower *follower = find_follower(followers, NULL);
+	struct follower *known = find_follower(followers, client);
+	struct follower *follower = known != nullptr ? known : find_follower(followers, nullptr);
 
-	if (find_follower(followers, client) != NULL) {
+	/* A client repeats its request to learn how long the lease lasts now. */
+	if (known != nullptr && known->role != role) {
 		control_refuse(client, "this connection is already watching a role");
 	} else if (follower == NULL) {
 		control_refuse(client, "too many clients are watching roles; try again later");
@@ -101,7 +112,7 @@ void followers_add(struct followers *followers, const struct runner *runner,
 		*follower = (struct follower){.client = client, .role = role};
 		control_keep(client, true);
 		(void)recheck(followers, runner, follower);
-		notify_follower(followers, follower);
+		notify_follower(followers, follower, true);
 	}
 }
 
@@ -111,7 +122,7 @@ void followers_after_step(struct followers *followers, const struct runner *runn
 		struct follower *follower = &followers->followers[i];
 
 		if (follower->client != NULL && recheck(followers, runner, follower))
-			notify_follower(followers, follower);
+			notify_follower(followers, follower, false);
 	}
 }
 

@@ -5,6 +5,7 @@ import contextlib
 import json
 import os
 import re
+import select
 import signal
 import subprocess
 
@@ -236,3 +237,41 @@ def test_a_rehearsal_gives_the_recorded_cause_when_its_node_shuts_down(cluster):
         _, err = rehearsal.communicate(timeout=PATIENCE)
     assert rehearsal.returncode == REFUSED and "operator" not in err, err
     assert re.search("has left beta: .*shut", err), err
+
+
+def test_programs_that_watch_a_role_outlast_a_reload(cluster):
+    cluster.start().owned("alpha").all_ready()
+    with contextlib.ExitStack() as stack:
+        watchers = []
+        for _ in range(SLOTS + 4):
+            watchers.append(spawn(stack, cluster.alpha, "am-i", "web", "--watch"))
+            assert watchers[-1].stdout.readline() == "yes\n"
+        assert cluster.alpha.command("reload", *cluster.alpha.options()).returncode == DONE
+        assert cluster.w1.ask("move", "web", "beta", "--wait").returncode == DONE
+        for watcher in watchers:
+            assert "no: the owner is beta\n" in iter(watcher.stdout.readline, "")
+            assert watcher.poll() is None
+
+
+def test_a_harmless_reload_does_not_withdraw_a_yes(cluster):
+    cluster.start().owned("alpha")
+    with contextlib.ExitStack() as stack:
+        watcher = spawn(stack, cluster.alpha, "am-i", "web", "--watch")
+        assert watcher.stdout.readline() == "yes\n"
+        assert cluster.alpha.command("reload", *cluster.alpha.options()).returncode == DONE
+        with pytest.raises(subprocess.TimeoutExpired):
+            watcher.wait(cluster.alpha.status()["timing"]["lease_ms"] / 1000)
+        watcher.kill()
+        assert watcher.stdout.read() == ""
+
+
+def test_a_yes_ends_with_its_lease_although_the_daemon_hangs(cluster):
+    cluster.start().owned("alpha").all_ready()
+    with contextlib.ExitStack() as stack:
+        watcher = spawn(stack, cluster.alpha, "am-i", "web", "--watch")
+        assert watcher.stdout.readline() == "yes\n"
+        worker = cluster.alpha.worker
+        with frozen(cluster.alpha.process.pid), frozen(worker):
+            until(lambda: cluster.beta.status()["roles"][0]["owner"] == "beta", "beta owns it")
+            assert select.select([watcher.stdout], [], [], 0)[0]
+            assert watcher.stdout.readline() == "no: the daemon does not answer\n"
