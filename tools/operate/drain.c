@@ -40,7 +40,11 @@ static enum exit_code look_up(const struct options *options, const char *node, b
 	const struct status_member *member = status_member_named(&status->members, node);
 
 	*is_paused = member->paused;
-	if (result == EXIT_DONE && member->kind != STATUS_MEMBER_KIND_NODE) {
+	if (result == EXIT_DONE && member->is_present && member->kind != STATUS_MEMBER_KIND_NODE) {
+		command_complain(options, "drain",
+		                 "%s is a witness, which only votes and runs no roles", node);
+		result = EXIT_REFUSED;
+	} else if (result == EXIT_DONE && !member->is_present) {
 		(void)fprintf(stderr,
 		              "failoverd: drain: unknown node %s; `failoverd status` lists them\n",
 		              node);

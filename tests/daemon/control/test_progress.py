@@ -275,3 +275,12 @@ def test_a_yes_ends_with_its_lease_although_the_daemon_hangs(cluster):
             until(lambda: cluster.beta.status()["roles"][0]["owner"] == "beta", "beta owns it")
             assert select.select([watcher.stdout], [], [], 0)[0]
             assert watcher.stdout.readline() == "no: the daemon does not answer\n"
+
+
+@pytest.mark.ci
+def test_a_drain_says_that_a_witness_is_one(cluster):
+    cluster.start().owned("alpha")
+    for words in ["w1"], ["w1", "--dry-run"], ["w1", "--keep-roles"], ["alpha", "w1"]:
+        result = cluster.beta.ask("drain", *words)
+        assert result.returncode == REFUSED and "w1 is a witness" in result.stderr, result
+    assert "unknown node w2" in cluster.beta.ask("drain", "w2").stderr
