@@ -211,7 +211,7 @@ void forecast_begin(const struct member *m, struct instant now, struct forecast 
 	f->needed = two_node_may_continue(m) ? 1 : quorum_of(m->voters.count);
 	f->is_disarmed = false;
 	f->down = 0;
-	f->touched = f->exempt = 0;
+	f->touched = f->exempt = f->vacated = 0;
 	rank_observe(m, count == 0 ? 0 : UINT64_MAX >> (64 - count), now, &f->schedule);
 	for (uint8_t r = 0; r < count; r++)
 		complete(f, r);
