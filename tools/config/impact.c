@@ -84,9 +84,17 @@ static void pass_on(struct role_impact impacts[ROLES_MAX], const struct config *
 		    status_role_named(&status->roles, before->setup.roles[was].name);
 		const uint64_t successors =
 		    impact_is_up(seen) ? edit_successors(before, was, after) : 0;
+		/* A node whose file differs from this member's has probably switched already. */
+		const bool is_held =
+		    strcmp(seen->owner, status->self) != 0 &&
+		    !status_member_named(&status->members, seen->owner)->config_differs;
 
 		for (uint8_t r = 0; r < after->setup.role_count; r++) {
-			if (!set_has(successors, r) || impacts[r].past == PAST_UP)
+			if (!set_has(successors, r))
+				continue;
+			if (is_held && after->setup.roles[r].id != before->setup.roles[was].id)
+				impacts[r].awaits_node = true;
+			if (impacts[r].past == PAST_UP)
 				continue;
 			impacts[r].past = PAST_UP;
 			impacts[r].owner = seen->owner;

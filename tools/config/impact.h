@@ -23,6 +23,8 @@ struct role_impact {
 	const char *next;  /* the node that the role gets once all members have switched, or "" */
 	bool stays;        /* The role keeps running on its owner. */
 	bool is_changed;
+	/* The role receives a resource that another node runs until it has switched too. */
+	bool awaits_node;
 	bool restarts_copies;   /* The change restarts the role's data copies. */
 	bool changes_instances; /* The role changes, and has critical resources on all nodes. */
 };

@@ -235,7 +235,8 @@ static bool is_required(const struct verification *verification, const struct ro
 {
 	return verification->scope == VERIFY_CLUSTER
 	           ? role->past == PAST_UP
-	           : role->stays && is_same(role->owner, verification->status->self);
+	           : role->stays && !role->awaits_node &&
+	                 is_same(role->owner, verification->status->self);
 }
 
 static void add_required(struct verification *verification)
@@ -309,7 +310,7 @@ static const char *node_after_reload(const struct verification *verification,
 {
 	const struct status *status = verification->status;
 
-	if (!text_is_set(role->next))
+	if (!text_is_set(role->next) || role->awaits_node)
 		return nullptr;
 	if (role->past == PAST_DOWN)
 		return lists(verification, role, status->self) ? status->self : nullptr;
