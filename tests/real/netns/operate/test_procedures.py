@@ -218,7 +218,8 @@ def test_a_rehearsal_returns_the_role_that_it_displaces(make):
 
 
 def test_a_rehearsal_leaves_a_pending_failback_and_the_choice_of_an_operator(make):
-    cluster = boot(make, role("db", A, B, failback="5s"))
+    """The delay outlasts the five seconds in which the role settles after its return."""
+    cluster = boot(make, role("db", A, B, failback="10s"))
     cluster.must(A, "drain", A)
     cluster.must(A, "resume", A)
 
@@ -258,18 +259,18 @@ def test_a_roll_stops_a_role_that_gives_way_to_a_higher_priority(make, tmp_path)
 
 
 def test_a_rehearsal_waits_until_the_old_owner_is_a_standby_again(make, tmp_path):
-    """That takes four seconds, and the role stays on the other node for two."""
+    """That takes seven seconds, and the role stays on the other node for five."""
     db = role("db", A, B, start="/bin/true")
     stopped = f"{tmp_path}/stopped-$FAILOVERD_NODE"
     db.resources["db-app"] |= {
         "stop": f'/bin/sh -c "touch {stopped}"',
         "status_interval": "1s",
-        "standby": f'/bin/sh -c "! find {stopped} -newermt -4sec | grep -q ."',
+        "standby": f'/bin/sh -c "! find {stopped} -newermt -7sec | grep -q ."',
     }
     cluster = boot(make, db)
     cluster.wait_for(lambda: cluster.status(A).is_ready("db", B), "beta is a standby")
 
-    cluster.must(A, "rehearse", "db", "--stay", "2s", "--timeout", "30s")
+    cluster.must(A, "rehearse", "db", "--timeout", "30s")
 
     assert owners(cluster) == {"db": A}
 
