@@ -105,6 +105,7 @@ tools_main = files('main.c')
 
 # For each document, the header tools/NAME_types.h: see client/decode.h.
 schemas = {
+  'follow_line': 'status/follow_line.schema.json',
   'cluster_check': 'check/cluster_check.schema.json',
   'facts': '../daemon/status/facts.schema.json',
   'gathered': 'client/gathered.schema.json',

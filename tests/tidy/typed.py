@@ -12,7 +12,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-CEILING = 123
+CEILING = 120
 #: A count that is further below the ceiling has to lower it.
 SLACK = 60
 READ_BY_KEY = re.compile(r"\bjson_(get|string|double|is|equals|named)\(")

@@ -12,6 +12,7 @@
 #include "daemon/platform/platform.h"
 #include "tools/client/client.h"
 #include "tools/client/document.h"
+#include "tools/follow_line_types.h"
 
 static const struct cli_option watch_option = {
     .name = "--watch", .help = "keep printing each change until interrupted"};
@@ -151,16 +152,16 @@ static enum code ask(struct following *following, struct error *error)
 }
 
 /* A line has a role's owner and phase as in the status, and a reply also has the lease. */
-static void take_line(struct following *following, const cJSON *line)
+static void take_line(struct following *following, const struct follow_line *line)
 {
-	struct status_role *role = decode_read(&status_role_type, line);
-	const char *missing = json_string(line, "missing", nullptr);
+	struct status_role *role = decode_read(&status_role_type, line->json);
+	const char *missing = line->missing[0] != '\0' ? line->missing : nullptr;
 
-	if (json_get(line, "lease_left_ms") != nullptr) {
+	if (line->lease_left_ms.is_known) {
 		following->has_leases = true;
 		following->lacks_reply = false;
 		following->lease_ends =
-		    instant_plus(following->asked_at, span_ms((int64_t)role->lease_left_ms));
+		    instant_plus(following->asked_at, span_ms((int64_t)line->lease_left_ms.value));
 	}
 	const struct instant until =
 	    following->has_leases ? following->lease_ends : wait_deadline(FOR_EVER);
@@ -177,7 +178,7 @@ static void take_line(struct following *following, const cJSON *line)
 /* Takes the next line, or asks again when a quarter of the known lease has passed. */
 static enum code follow_next(struct following *following, struct error *error)
 {
-	[[gnu::cleanup(cleanup_json)]] cJSON *line = nullptr;
+	[[gnu::cleanup(cleanup_json)]] cJSON *document = nullptr;
 	const bool asks = following->is_up && !following->lacks_reply;
 	const struct span quarter =
 	    span_divided(instant_since(following->lease_ends, following->asked_at), 4);
@@ -191,12 +192,14 @@ static enum code follow_next(struct following *following, struct error *error)
 	if (asks && left.ns < span_ms(1).ns)
 		return ask(following, error);
 	client_limit(following->client, asks ? left : FOR_EVER);
-	const enum code code = client_receive(following->client, &line, error);
+	const enum code code = client_receive(following->client, &document, error);
 
 	if (code != CODE_OK)
 		return code == CODE_TIMEOUT && asks ? ask(following, error) : code;
-	if (!json_is(line, "ok"))
-		return error_set(error, CODE_DENIED, "%s", json_string(line, "error", "refused"));
+	[[gnu::cleanup(cleanup_follow_line)]] struct follow_line *line = follow_line_read(document);
+
+	if (!line->ok)
+		return error_set(error, CODE_DENIED, "%s", line->error);
 	take_line(following, line);
 	return CODE_OK;
 }
