@@ -79,9 +79,11 @@ void decode_free(void *decoded);
 const cJSON *decode_source(const struct decode_type *type, const cJSON *object, size_t offset);
 
 /* Runs a statement with a pointer to each item of a decoded list. */
+/* NOLINTBEGIN(bugprone-macro-parentheses): the first argument is the name of a variable. */
 #define FOR_EACH(item, list)                                                                       \
 	for (const typeof(*(list).at) *item = (list).at;                                           \
 	     item != nullptr && item < (list).at + (list).count; item++)
+/* NOLINTEND(bugprone-macro-parentheses) */
 
 static inline bool text_is_set(const char *text)
 {

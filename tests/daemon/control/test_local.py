@@ -73,6 +73,8 @@ def test_a_standby_and_a_witness_show_the_resources_of_the_owner(cluster):
 
 def differing_fields(value, schema, path="status"):
     """Yields the fields that only the document has, and those that only its schema has."""
+    if "$ref" in schema:
+        schema = VALIDATOR.schema["$defs"][schema["$ref"].removeprefix("#/$defs/")]
     if isinstance(value, list):
         for item in value:
             yield from differing_fields(item, schema["items"], f"{path}[]")

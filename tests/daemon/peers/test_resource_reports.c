@@ -49,7 +49,8 @@ static struct scene *scene_new(void)
 		config->setup.roles[r].id = 1u + r;
 	for (uint8_t i = 0; i < RESOURCES; i++) {
 		struct config_role *role = &config->roles[i < OWN ? 0 : 1];
-		snprintf(config->resources[i].name, sizeof config->resources[i].name, "r%u", i);
+		(void)snprintf(config->resources[i].name, sizeof config->resources[i].name, "r%u",
+		               i);
 		role->resources[role->resource_count++] = i;
 		scene->views[i].state = RESOURCE_UP;
 	}
@@ -85,7 +86,7 @@ static unsigned said_in(struct scene *scene, int pages, int64_t ms)
 	unsigned set = 0;
 	for (int i = 0; i < pages; i++) {
 		struct heartbeat page = page_plain();
-		say(scene, &page, ms + i * 10);
+		say(scene, &page, ms + (int64_t)i * 10);
 		for (uint8_t j = 0; j < page.resource_count; j++)
 			for (unsigned r = 0; r < RESOURCES; r++)
 				if (page.resources[j].resource ==
@@ -112,7 +113,8 @@ START_TEST(a_change_is_said_before_the_second_is_over)
 	struct scene *scene = scene_new();
 	(void)said_in(scene, 4, 0);
 	scene->views[7].state = RESOURCE_FAILED;
-	snprintf(scene->views[7].detail, sizeof scene->views[7].detail, "exited with status 1");
+	(void)snprintf(scene->views[7].detail, sizeof scene->views[7].detail,
+	               "exited with status 1");
 	ck_assert_uint_eq(said_in(scene, 2, 50), 1u << 7);
 	scene_free(scene);
 }
@@ -140,7 +142,7 @@ START_TEST(what_was_heard_is_of_that_member_and_for_a_while)
 	struct heartbeat page = page_plain();
 	owner->views[2].since_known = true;
 	owner->views[2].since = at_ms(-5000);
-	snprintf(owner->views[2].detail, sizeof owner->views[2].detail, "why");
+	(void)snprintf(owner->views[2].detail, sizeof owner->views[2].detail, "why");
 	say(owner, &page, 0);
 	(void)bulletin_hear(&other->bulletin, &page, 1, at_ms(0));
 	const struct posting_heard *heard = resource_reports_find(&other->reports, 2, 1, at_ms(9));

@@ -41,7 +41,7 @@ def run_program(name, kind, url, password_file, *words):
     settings = {"type": kind, "url": url, **login_of(kind, password_file)}
     environment = {f"WITNESS_{key.upper()}": str(value) for key, value in settings.items()}
     done = subprocess.run(
-        [PROGRAMS / f"test_daemon_witness_{name}", *words],
+        [PROGRAMS / f"test_daemon_vote_store_{name}", *words],
         capture_output=True,
         text=True,
         timeout=LIMIT_S,
@@ -231,7 +231,7 @@ def test_an_etcd_wants_a_password_and_another_server_takes_over(tmp_path, passwo
             "WITNESS_URL": f"http://127.0.0.1:{servers.free_port()} {url}",
         }
         with subprocess.Popen(
-            [PROGRAMS / "test_daemon_witness_vote_store", "writers"],
+            [PROGRAMS / "test_daemon_vote_store_vote_store", "writers"],
             text=True,
             stdout=subprocess.PIPE,
             env={**os.environ, **settings},

@@ -405,6 +405,7 @@ def test_a_database_that_waits_for_its_probe_is_not_up_after_a_reload(scene, mak
         "db",
         probe=f"file {scene.place}/answers",
         probe_interval="100ms",
+        probe_timeout="10s",
         probe_fall=1,
         start_timeout="60s",
     )
