@@ -31,7 +31,9 @@ packages_async=(redis-server rsync stunnel4)
 packages_drivers=(postgresql pgbackrest pgbouncer "${packages_async[@]}" acl attr openssl strace
 	mariadb-server mariadb-backup python3-pymysql)
 # Each distribution has other versions of these tools. Later versions of mypy drop Python 3.9.
-conda_linters=(clang-format=22.1.8 mypy=1.19.1 ruff=0.16.9 shellcheck=0.11.0)
+# clang-format reports the version of its library, which its package does not pin.
+conda_linters=(clang-format=22.1.6 libclang-cpp22.1=22.1.6 mypy=1.19.1 ruff=0.16.9
+	shellcheck=0.11.0)
 conda_node=(nodejs=26.10.0)
 conda_object_stores=(minio-server=2025.01.20 seaweedfs=4.18)
 conda_postgresql=(16.14 17.10 18.6)
