@@ -129,7 +129,7 @@ static const struct story {
                   "1500 alpha cause 2 peer=gamma reason=failed" BECAUSE "it failed on gamma",
                   "2000 alpha acquired 3", "2010 alpha up 3"},
 	.cause = "web went from beta to alpha: it was moved by an operator, on w1; then it failed "
-                 "on gamma",
+		 "on gamma",
     },
     {
 	/* The owner's record wins over what the others saw, whichever came first. */
