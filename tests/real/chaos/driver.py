@@ -226,11 +226,10 @@ class Driver:
                 is_down = self.cluster.members[name].daemon is None
                 if is_down and name in self._with_strays:
                     continue  # its start may refuse the file, so it is reloaded afterwards
-                code, out, err = (
-                    (0, "", "") if is_down else self.cluster.command(name, "reload", "--dry-run")
-                )
-                # The operator accepts an outage, and keeps the file whatever else fails meanwhile.
-                if not is_down and (code == 0 or (code == 1 and "would be stopped" in err)):
+                code, out, err = (0, "", "") if is_down else self.cluster.command(name, "reload")
+                # The operator accepts an outage, and insists if another fault has undone the edit.
+                if code == 1 and ("would be stopped" in err or "still has the edit" in err):
+                    self.say(f"reload at {name} needs --force: {out + err!r}")
                     code, out, err = self.cluster.command(name, "reload", "--force")
                 self.say(f"reload at {name}: exit code {code}: {out + err!r}")
                 if code == 0:
