@@ -13,7 +13,11 @@ ip link add name va up type veth peer name vb
 ip link set vb up
 ip addr add 2001:db8::1/64 dev va nodad
 ip neighbour add 2001:db8::100 lladdr 02:00:00:00:00:02 dev va
-sleep 4 # until the link-local addresses have passed duplicate address detection
+# The route of a link-local address would invalidate the cache, so both must be in place first.
+# shellcheck disable=SC2016 # the inner shell expands it
+timeout 20 sh -c 'until [ "$(ip -6 route show table local | grep -c "^local fe80")" = 2 ]; do
+	sleep 0.05
+done' || exit 1
 python3 - <<'PYTHON'
 import os, select, socket, sys, time
 server, client = (socket.socket(socket.AF_INET6, socket.SOCK_DGRAM) for _ in range(2))
@@ -23,7 +27,9 @@ client.send(b"x")
 
 def after(what, command):
     os.system(command)
-    time.sleep(0.5)
+    limit = time.monotonic() + 10
+    while not os.popen("ip -6 route show table local 2001:db8::100").read():
+        assert time.monotonic() < limit, "the address has no local route"
     client.send(b"x")
     arrived = bool(select.select([server], [], [], 1)[0])
     print(f"after {what}:", "delivered" if arrived else "lost")
