@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * proto/policy/placement.c: the order in which roles are decided, and who gives way. What comes of
- * it in a cluster is told in tests/simulated/scenario.
+ * proto/policy/placement.c: the order in which roles are decided, and who gives way. The scenarios
+ * in tests/simulated/scenario test the effects in a cluster.
  */
 #include "proto/policy/placement.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * A command that reports done is done. In short random histories an operator waits for each move,
- * start and stop as `--wait` does, and the world judges what the operator is told:
+ * start and stop as `--wait` does, and each answer is checked against the simulated world:
  *   - After a move or a start, the role has been up on the node that is named, at some moment since
  *     the command was typed.
  *   - After a stop, the role is down on every host, unless a start may have followed. Then it has
