@@ -566,6 +566,17 @@ static void resume(void *context)
 	vip_report_fitness(vip);
 }
 
+/* Timers run before notifications are read. An address that has just vanished is left for one turn
+ * of the loop to its notification, which counts the removal and names the program. */
+static void on_timer(void *context)
+{
+	struct vip *vip = context;
+	if (is_on_link(vip) && vip->is_present && !looks_fine(vip))
+		timer_set(vip->retry, span_ms(VIP_TURN_MS));
+	else
+		resume(vip);
+}
+
 /* --- network events */
 
 /* Checks the address and conflict detection again: the interface may have changed, and the old one
@@ -746,8 +757,8 @@ static enum code vip_open(struct resource *resource, struct error *error)
 	               resource);
 	resource->kind = vip;
 	vip->announcer = timer_open(resource->context->loop, vip_send_announcement, vip);
-	vip->waiter = timer_open(resource->context->loop, resume, vip);
-	vip->retry = timer_open(resource->context->loop, resume, vip);
+	vip->waiter = timer_open(resource->context->loop, on_timer, vip);
+	vip->retry = timer_open(resource->context->loop, on_timer, vip);
 	vip->counter = timer_open(resource->context->loop, vip_log_repairs, vip);
 	if (vip->announcer == NULL || vip->waiter == NULL || vip->retry == NULL ||
 	    vip->counter == NULL) {

@@ -17,6 +17,7 @@
 #include "config/value.h"
 #include "daemon/platform/network.h"
 #include "daemon/platform/platform.h"
+#include "daemon/resource/address/vip.h"
 #include "tests/daemon/fixtures/net_fixture.h"
 #include "tests/daemon/fixtures/stage.h"
 #include "tests/suite.h"
@@ -294,6 +295,25 @@ START_TEST(an_address_somebody_removes_is_put_back_however_often)
 }
 END_TEST
 
+/* A timer that is due runs before the notification of the removal is read. */
+START_TEST(a_removal_is_counted_if_a_timer_notices_it_first)
+{
+	struct stage *stage = open_lab();
+	stage_vip(stage, 0, "ip", "10.9.0.100/24");
+	stage_open(stage);
+	stage_start(stage, 0, 1);
+	net_fixture_ip("route del 10.9.0.0/24 dev left0");
+	uv_run(&stage->loop, UV_RUN_NOWAIT); /* sets the timer that restores the route */
+	net_fixture_ip("address del 10.9.0.100/24 dev left0");
+	uv_sleep(2 * VIP_RETRY_MS); /* stands for a busy host */
+	stage_until(stage, has_address, "the address is back");
+	ck_assert_uint_eq(stage_view(stage, "ip").repairs.total, 1);
+	ck_assert(stage_logged(stage, "the program that removed it was process"));
+	stage_release(stage, 0, 1, false);
+	stage_close(stage);
+}
+END_TEST
+
 /* Another process that removes the address wherever it sees it, until it is killed. */
 static pid_t begin_removing(const struct network_address *address)
 {
@@ -486,6 +506,7 @@ int main(void)
 	    a_forced_release_takes_the_address_first_and_waits_for_nobody,
 	    processes_that_leave_the_session_are_killed_with_the_group,
 	    an_address_somebody_removes_is_put_back_however_often,
+	    a_removal_is_counted_if_a_timer_notices_it_first,
 	    an_address_that_cannot_stay_is_a_failure,
 	    without_carrier_the_role_is_unfit_until_it_comes_back,
 	    a_crash_loop_is_restarted_slower_and_slower_and_then_fails_the_role,
