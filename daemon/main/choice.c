@@ -38,6 +38,11 @@ static struct edit_verdict judge(const struct options *options, const struct hos
 		return (struct edit_verdict){
 		    .objection = EDIT_UNSAFE,
 		    .why.text = "the configuration file has errors, which `failoverd check` lists"};
+	if (versions_is_rejected(options->config, file->config.local_digest))
+		return (struct edit_verdict){
+		    .objection = EDIT_OUTAGE,
+		    .why.text = "`failoverd reload` has found that a role fails with this edit; "
+				"correct the file or the host, and reload again"};
 	struct edit edit = {.before = &applied->config, .after = &file->config};
 
 	edit_read_facts(&edit, options->state_dir, options->run_dir);

@@ -126,6 +126,8 @@ enum code versions_name(struct versions *versions, const char *file, struct erro
 		code = name(versions->leaving, versions->file, ".leaving", error);
 	if (code == CODE_OK)
 		code = name(versions->applied, versions->file, ".applied", error);
+	if (code == CODE_OK)
+		code = name(versions->rejected, versions->file, ".rejected", error);
 	return code;
 }
 
@@ -146,19 +148,22 @@ static enum code compare(const char *one, const char *other, bool *is_same, stru
 	return code;
 }
 
-/* Replaces the applied copy. The copy gets the permissions of the secret key, as it would not
- * follow a later chmod of the configuration file. */
+/* A copy gets the permissions of the secret key, as it would not follow a later chmod of the
+ * configuration file. */
+static enum code write_copy(const char *path, const struct version *version, struct error *error)
+{
+	file_remove(path);
+	TRY(file_create(path, 0600, (const uint8_t *)version->text, version->length, error));
+	return platform_secret_share(path, error);
+}
+
 static enum code replace_applied(const struct versions *versions, const struct version *version,
                                  struct error *error)
 {
 	char fresh[FILE_PATH_BYTES + 4];
 
 	(void)snprintf(fresh, sizeof fresh, "%s.new", versions->applied);
-	file_remove(fresh);
-	enum code code =
-	    file_create(fresh, 0600, (const uint8_t *)version->text, version->length, error);
-	if (code == CODE_OK)
-		code = platform_secret_share(fresh, error);
+	enum code code = write_copy(fresh, version, error);
 	if (code == CODE_OK)
 		code = file_rename(versions->applied, versions->previous, error);
 	if (code == CODE_OK || code == CODE_NOT_FOUND)
@@ -174,8 +179,11 @@ enum code versions_keep(const char *file, struct error *error)
 
 	if (code == CODE_OK)
 		code = compare(versions.file, versions.applied, &is_same, error);
-	if (is_same || (code != CODE_OK && code != CODE_NOT_FOUND))
+	if (code != CODE_OK && code != CODE_NOT_FOUND)
 		return code;
+	file_remove(versions.rejected);
+	if (is_same)
+		return CODE_OK;
 	struct version *version = calloc(1, sizeof *version);
 	if (version == NULL)
 		return error_set(error, CODE_SYSTEM,
@@ -185,6 +193,22 @@ enum code versions_keep(const char *file, struct error *error)
 		code = replace_applied(&versions, version, error);
 	free(version);
 	return code;
+}
+
+void versions_reject(const char *file, const struct version *edit)
+{
+	struct versions versions;
+
+	if (versions_name(&versions, file, nullptr) == CODE_OK)
+		(void)write_copy(versions.rejected, edit, nullptr);
+}
+
+bool versions_is_rejected(const char *file, uint64_t digest)
+{
+	struct versions versions;
+
+	return versions_name(&versions, file, nullptr) == CODE_OK &&
+	       version_read_meaning(versions.rejected) == digest;
 }
 
 void applied_keep(const char *file)

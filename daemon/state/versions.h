@@ -6,6 +6,7 @@
  *   failoverd.ini.applied     a copy of what is in use
  *   failoverd.ini.staged      checked, and not in use yet
  *   failoverd.ini.previous    in use before; a switch back exchanges the two
+ *   failoverd.ini.rejected    an edit that a reload has found not to work; a start leaves it alone
  *   failoverd.ini.leaving     only during a switch: a second name of what was in use
  *   failoverd.ini.lock        held by the command that changes the file
  *
@@ -36,7 +37,7 @@ struct version {
 struct versions {
 	char file[FILE_PATH_BYTES]; /* the configuration file, with symbolic links resolved */
 	char staged[FILE_PATH_BYTES], previous[FILE_PATH_BYTES], leaving[FILE_PATH_BYTES];
-	char applied[FILE_PATH_BYTES];
+	char applied[FILE_PATH_BYTES], rejected[FILE_PATH_BYTES];
 };
 
 /* Computes version->digest from the text. */
@@ -70,6 +71,11 @@ enum code versions_keep(const char *file, struct error *error);
 /* Records that the configuration file is in use now. Does nothing if this user may not write to its
  * directory, and prints a warning after any other failure. */
 void applied_keep(const char *file);
+/* Records that this edit of the configuration file does not work on this host. The record lasts
+ * until an edit is applied. Does nothing if this user may not write to the file's directory. */
+void versions_reject(const char *file, const struct version *edit);
+/* Returns whether the rejected edit has this local_digest. */
+bool versions_is_rejected(const char *file, uint64_t digest);
 
 /* Checks whether versions_switch would succeed now, which must be known before any member
  * switches. */

@@ -171,8 +171,9 @@ static void print_objections(const struct reload_plan *plan, bool is_forced)
 /* The file that the next daemon is to read. */
 struct source {
 	const char *path;
-	bool ignores_edits;  /* the path may be that of the applied copy */
-	unsigned objections; /* the EDIT_ bits of the objections to test for */
+	bool ignores_edits;             /* the path may be that of the applied copy */
+	unsigned objections;            /* the EDIT_ bits of the objections to test for */
+	const struct version *on_trial; /* the text of an edit that is tried; may be nullptr */
 };
 
 /* Prints the plan and reloads. If no plan can be made the reload still proceeds, since the daemons
@@ -200,6 +201,9 @@ static enum exit_code plan_and_replace(const struct options *options, struct con
 		print_objections(&plan, options->force);
 	if (plan.obstacle != NULL || (objects && !options->force))
 		result = EXIT_REFUSED;
+	/* A start repeats the other objections by itself. */
+	if (objects && plan.verdict.objection == EDIT_NO_PROGRAM && source.on_trial != nullptr)
+		versions_reject(options->config, source.on_trial);
 	const bool is_known = plan.changes.text != NULL && !plan.changes.has_failed;
 	if (result == EXIT_DONE && (is_known || has_answered))
 		(void)fputs(is_known ? plan.changes.text : "cannot tell what the reload changes\n",
@@ -259,17 +263,18 @@ static enum exit_code report_refusal(enum exit_code result)
 	return result;
 }
 
-static enum exit_code reload_file(const struct options *options, unsigned objections)
+static enum exit_code reload_file(const struct options *options, struct source source)
 {
+	source.path = options->config;
 	if (refuses_old_daemon(options))
 		return report_refusal(EXIT_REFUSED);
-	return report_refusal(open_and_replace(
-	    options, (struct source){.path = options->config, .objections = objections}));
+	return report_refusal(open_and_replace(options, source));
 }
 
 enum exit_code reload_run(const struct options *options, unsigned objections)
 {
-	const enum exit_code result = reload_file(options, objections);
+	const enum exit_code result =
+	    reload_file(options, (struct source){.objections = objections});
 
 	if (result == EXIT_DONE && !options->dry_run)
 		applied_keep(options->config);
@@ -313,7 +318,9 @@ static bool go_back(const struct options *options, const struct trial *trial)
 {
 	struct options quiet = *options;
 	struct versions versions;
-	const struct source source = {versions.applied, true, EDIT_UNSAFE | EDIT_TOO_EARLY};
+	const struct source source = {.path = versions.applied,
+	                              .ignores_edits = true,
+	                              .objections = EDIT_UNSAFE | EDIT_TOO_EARLY};
 
 	if (client_local_digest(options->run_dir, options->timeout, 0) !=
 	    version_local_meaning(&trial->after)) {
@@ -351,8 +358,9 @@ static enum exit_code reload_on_trial(const struct options *options, const struc
 	[[gnu::cleanup(cleanup_verification)]] struct verification *verification =
 	    verification_open(options, VERIFY_MEMBER, trial->has_before ? &trial->before : nullptr,
 	                      &trial->after, true);
+	const struct source source = {.objections = EDIT_OF_MEMBER, .on_trial = &trial->after};
 	const enum exit_code result =
-	    verification != nullptr ? reload_file(options, EDIT_OF_MEMBER) : EXIT_NOT_RUNNING;
+	    verification != nullptr ? reload_file(options, source) : EXIT_NOT_RUNNING;
 
 	if (result != EXIT_DONE)
 		return result;
@@ -367,16 +375,17 @@ static enum exit_code reload_on_trial(const struct options *options, const struc
 			applied_keep(options->config);
 		return is_verified ? EXIT_DONE : EXIT_REFUSED;
 	}
+	versions_reject(options->config, &trial->after);
 	const bool is_up = verification_wait_restored(verification);
 
 	(void)fflush(stdout);
 	(void)command_fail(options, "the daemon uses the previous configuration%s",
 	                   is_up ? ", and the roles are up again" : "; see `failoverd status`");
-	return command_fail(options,
-	                    "%s still has the edit, which a restart of the daemon would apply: "
-	                    "correct it, or run `failoverd config rollback`; do the same on each "
-	                    "member that has already been reloaded",
-	                    options->config);
+	return command_fail(
+	    options,
+	    "%s still has the edit: correct it, or run `failoverd config rollback`; "
+	    "do the same on each member that has already been reloaded",
+	    options->config);
 }
 
 static enum exit_code reload_and_verify(const struct options *options, bool *has_switched)

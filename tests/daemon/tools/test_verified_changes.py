@@ -8,7 +8,16 @@ import socket
 
 import pytest
 
-from daemon.tools.test_edits import RENAME, Hosts, in_use, refusals, reload, role, said
+from daemon.tools.test_edits import (
+    RENAME,
+    Hosts,
+    assert_start_refuses,
+    in_use,
+    refusals,
+    reload,
+    role,
+    said,
+)
 from lab.loopback import REFUSED, USER, runs, until
 
 DUMMY = pathlib.Path("/usr/lib/ocf/resource.d/heartbeat/Dummy")
@@ -155,6 +164,30 @@ def test_a_corrected_file_is_applied_after_a_reload_has_gone_back(hosts):
     assert_serves(hosts)
     assert (alpha.path / "failoverd.ini.applied").read_text() == corrected
     assert (alpha.path / "failoverd.ini.previous").read_text() == hosts.text
+
+
+@pytest.mark.parametrize("command", ["/bin/sleep --mistyped", "/no/such/program"])
+def test_a_start_does_not_apply_an_edit_that_a_reload_has_rejected(hosts, command):
+    alpha = hosts.start().alpha
+    hosts.edit(alpha, (hosts.app, command))
+    reload(alpha, expected=REFUSED)
+    assert_start_refuses(alpha, "a role fails with this edit")
+
+    hosts.edit(alpha, (hosts.app, f"{hosts.app} --verbose"))
+    before = in_use(alpha)
+    alpha.end()
+    alpha.start().ready()
+    assert in_use(alpha) != before and not refusals(alpha)
+
+
+def test_a_rejected_edit_is_applied_by_a_reload_when_the_host_has_the_program(hosts):
+    alpha = hosts.start().alpha
+    hosts.edit(alpha, (hosts.app, str(hosts.cluster.path / "later")))
+    reload(alpha, expected=REFUSED)
+    hosts.script("later", "exec /bin/sleep 1000")
+    reload(alpha)
+    assert_serves(hosts)
+    assert not (alpha.path / "failoverd.ini.rejected").exists()
 
 
 def test_a_reload_without_a_copy_says_that_it_cannot_go_back(hosts):
