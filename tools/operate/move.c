@@ -280,6 +280,8 @@ enum exit_code move_and_wait(const struct options *options, const struct move_or
 		result = await_others(&move);
 	else if (end->state == PROGRESS_FAILED && end->reason == REASON_FAILED && !order->is_step)
 		await_rescue(&move);
+	if (result == EXIT_DONE && move.answer == ANSWER_ACCEPTED && !order->is_step)
+		result = procedure_confirm(options, order->role, move.began, WATCH_BRIEFLY);
 	report_move(order->report, &move.procedure, move.target, move.answer == ANSWER_ACCEPTED);
 	procedure_clear(&move.procedure);
 	if (order->outage != NULL)

@@ -6,6 +6,7 @@
 
 #include <string.h>
 
+#include "config/resource_type.h"
 #include "config/text.h"
 #include "daemon/base/cleanup.h"
 #include "daemon/io/wait.h"
@@ -16,6 +17,7 @@
 enum {
 	ASK_AGAIN_MS = 200,
 	REPORT_MS = 1000,
+	BRIEFLY_MS = 300,
 };
 
 void procedure_add_step(struct procedure *procedure, const char *node)
@@ -266,4 +268,37 @@ enum exit_code procedure_await(const struct options *options, struct awaited goa
 	return await_goals(options, &await, &error) == CODE_OK
 	           ? EXIT_DONE
 	           : await_complain(options, "move", &await, goal.role, &error);
+}
+
+static bool has_program(const struct status_role *role)
+{
+	FOR_EACH (resource, role->resources)
+		if (resource->critical &&
+		    (strcmp(resource->type, type_word(RESOURCE_PROCESS)) == 0 ||
+		     strcmp(resource->type, type_word(RESOURCE_SERVICE)) == 0))
+			return true;
+	return false;
+}
+
+enum exit_code procedure_confirm(const struct options *options, const char *name,
+                                 struct instant since, enum procedure_watch watch)
+{
+	const struct span limit = span_ms(watch == WATCH_BRIEFLY ? BRIEFLY_MS : ACTIVITY_SETTLE_MS);
+	[[gnu::cleanup(cleanup_status)]] struct status *status = nullptr;
+	const enum exit_code result = client_status(options, &status);
+	const struct status_role *role = status_role_named(&status->roles, name);
+	struct awaited goal = {.kind = GOAL_DEFINITION,
+	                       .role = name,
+	                       .node = text_or(role->owner, nullptr),
+	                       .since = since,
+	                       .must_settle = true};
+	struct await await = {.goals = &goal, .count = 1, .limit = limit, .is_limit_firm = true};
+	struct error error;
+
+	if (result != EXIT_DONE || !has_program(role))
+		return result;
+	if (await_goals(options, &await, &error) == CODE_OK ||
+	    (await.is_expired && goal.result.reason != REASON_RESOURCE))
+		return EXIT_DONE;
+	return await_complain(options, options->command->name, &await, name, &error);
 }

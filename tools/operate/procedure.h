@@ -74,5 +74,17 @@ bool procedure_are_all_up(const struct status *status, const char *except, bool 
  * options->timeout. */
 void procedure_recover(const struct options *options, const char *role);
 
+/* How long a command watches a role that has just come up. */
+enum procedure_watch {
+	WATCH_BRIEFLY, /* long enough for a program that rejects its arguments */
+	WATCH_UNTIL_SETTLED,
+};
+
+/* A process counts as up once it has been executed. This watches such a role on its owner, and
+ * fails with a message if one of its critical resources has failed since `since`. Returns at once
+ * for a role without processes and services. */
+enum exit_code procedure_confirm(const struct options *options, const char *role,
+                                 struct instant since, enum procedure_watch watch);
+
 /* Waits for one goal within --timeout, and prints a message if it is not reached. */
 enum exit_code procedure_await(const struct options *options, struct awaited goal);

@@ -166,6 +166,16 @@ static void await_followers(struct phases *phases)
 		(void)await_goals(options, &await, &(struct error){});
 }
 
+static enum exit_code confirm(const struct phases *phases)
+{
+	FOR_EACH (role, phases->status->roles)
+		if (is_named(phases->status, role, phases->request->role) &&
+		    role->wanted == STATUS_ROLE_WANTED_STARTED)
+			return procedure_confirm(phases->options, role->name, phases->began,
+			                         WATCH_BRIEFLY);
+	return EXIT_DONE;
+}
+
 enum exit_code submit_and_watch(const struct options *options,
                                 const struct control_request *request)
 {
@@ -185,7 +195,10 @@ enum exit_code submit_and_watch(const struct options *options,
 	phases.await.watch = print_phases;
 	const enum code code = await_goals(options, &phases.await, &error);
 
-	if (phases.answer != nullptr && is_restart(&phases))
+	if (code == CODE_OK && strcmp(request->action, "stop") != 0 &&
+	    confirm(&phases) != EXIT_DONE)
+		result = EXIT_REFUSED;
+	else if (phases.answer != nullptr && is_restart(&phases))
 		result = client_print(options->command->name, phases.answer);
 	else if (phases.answer != nullptr && code == CODE_DENIED)
 		result = EXIT_REFUSED;
