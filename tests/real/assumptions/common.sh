@@ -19,6 +19,18 @@ need() {
 	done
 }
 
+# wait_for COMMAND...: polls until the command succeeds, and ends the script after a minute.
+wait_for() {
+	deadline=$(($(date +%s) + 60))
+	until "$@"; do
+		[ "$(date +%s)" -lt $deadline ] || { echo "timeout: $*" >&2 && exit 1; }
+		sleep 0.1
+	done
+}
+
+# has_link_local_routes COUNT: whether so many link-local addresses have become usable.
+has_link_local_routes() { [ "$(ip -6 route show table local | grep -c '^local fe80')" = "$1" ]; }
+
 # need_postgresql OLDEST NEWEST: puts the programs of such a major version into PATH.
 need_postgresql() {
 	for version in $(seq "$2" -1 "$1"); do

@@ -27,10 +27,9 @@ ip addr add 2001:db8::1/64 dev va nodad valid_lft 50 preferred_lft 50
 dnsmasq --no-daemon --conf-file=/dev/null --port=0 --interface=va \
 	--dhcp-range="$1,ra-only,1h" >/dev/null 2>&1 &
 trap 'kill $!' EXIT
-for _ in $(seq 40); do
-	seconds=$(ip -6 -oneline addr show vb scope global |
-		sed -n 's/.*valid_lft \([0-9]*\)sec.*/\1/p')
-	[ -z "$seconds" ] || break
-	sleep 1
-done
-if [ "${seconds:?nothing was advertised}" -gt 50 ]; then echo long; else echo short; fi
+lifetime() {
+	ip -6 -oneline addr show vb scope global | sed -n 's/.*valid_lft \([0-9]*\)sec.*/\1/p'
+}
+is_advertised() { [ -n "$(lifetime)" ]; }
+wait_for is_advertised
+if [ "$(lifetime)" -gt 50 ]; then echo long; else echo short; fi

@@ -18,13 +18,12 @@ ip link set host up
 ip addr add 2001:db8:1::1/64 dev router nodad
 dnsmasq --no-daemon --conf-file=/dev/null --port=0 --interface=router \
 	--dhcp-range=2001:db8:1::,ra-only,1h >log 2>&1 &
-for _ in $(seq 40); do
-	listed=$(ip -6 -o addr show dev host | awk '{ print $4 }')
-	[ -z "$listed" ] || break
-	sleep 1
-done
+addresses() { ip -6 -o addr show dev host | awk '{ print $4 }'; }
+has_address() { [ -n "$(addresses)" ]; }
+wait_for has_address
+listed=$(addresses)
 routes=$(ip -6 route show default dev host)
-echo "addresses of the host: ${listed:-none}"
+echo "addresses of the host: $listed"
 echo "default route: ${routes:-none}"
 case $listed in 2001:db8:1:*) ;; *) exit 1 ;; esac
 [ -n "$routes" ]

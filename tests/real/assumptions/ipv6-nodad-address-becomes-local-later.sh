@@ -13,7 +13,7 @@ ip link add name va up type veth peer name vb
 ip link set vb up
 ip address add 192.0.2.1/24 dev va
 ip address add 2001:db8::1/64 dev va nodad
-sleep 4 # until the link-local addresses have passed duplicate address detection
+wait_for has_link_local_routes 2
 
 # count ADDRESS PREFIX [FLAG]
 count() {

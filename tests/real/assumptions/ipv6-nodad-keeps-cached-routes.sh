@@ -14,10 +14,7 @@ ip link set vb up
 ip addr add 2001:db8::1/64 dev va nodad
 ip neighbour add 2001:db8::100 lladdr 02:00:00:00:00:02 dev va
 # The route of a link-local address would invalidate the cache, so both must be in place first.
-# shellcheck disable=SC2016 # the inner shell expands it
-timeout 20 sh -c 'until [ "$(ip -6 route show table local | grep -c "^local fe80")" = 2 ]; do
-	sleep 0.05
-done' || exit 1
+wait_for has_link_local_routes 2
 python3 - <<'PYTHON'
 import os, select, socket, sys, time
 server, client = (socket.socket(socket.AF_INET6, socket.SOCK_DGRAM) for _ in range(2))

@@ -16,9 +16,11 @@ state() {
 ip link add name va up type veth peer name vb
 ip link set vb up
 ip addr add 2001:db8::1/64 dev va nodad
-ip route add 2001:db8::100 dev vb expires 1
 ip route add throw 2001:db8::101 expires 1
-sleep 40 # past a run of the garbage collector
+ip route add 2001:db8::100 dev vb expires 1
+# An expired route is listed until the garbage collector runs, which would also take the older one.
+is_collected() { [ -z "$(ip -6 route show 2001:db8::100)" ]; }
+wait_for is_collected
 unicast=$(state 2001:db8::100)
 throw=$(state 2001:db8::101)
 printf 'unicast: %s\nthrow: %s\n' "$unicast" "$throw"

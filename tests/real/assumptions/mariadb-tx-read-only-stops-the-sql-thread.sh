@@ -12,12 +12,13 @@ need mariadb mariadbd
 
 port=20000
 sql() { mariadb --no-defaults -S "$work/$1/socket" -BNe "$2"; }
+answers() { sql "$1" 'DO 0' 2>/dev/null; }
 for id in 1 2; do
 	mkdir $id $id/mysql
 	mariadbd --no-defaults --user="$(id -un)" --datadir="$work/$id" \
 		--socket=socket --pid-file=pid --bind-address=127.0.0.1 --port=$((port + id)) \
 		--skip-grant-tables --server-id=$id --log-bin=log --log-slave-updates 2>$id.log &
-	until sql $id 'DO 0' 2>/dev/null; do kill -0 $! && sleep 0.2; done
+	wait_for answers $id
 done
 table="CREATE TABLE mysql.gtid_slave_pos (domain_id int unsigned, sub_id bigint unsigned,
 	server_id int unsigned NOT NULL, seq_no bigint unsigned NOT NULL,

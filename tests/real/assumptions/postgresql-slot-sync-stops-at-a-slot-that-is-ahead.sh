@@ -17,10 +17,8 @@ sql() { as_owner psql -XAtq -h "$work" -p "$1" -c "$2" postgres; }
 create() {
 	sql 5001 "SELECT pg_create_logical_replication_slot('$1', 'pgoutput', failover => true)"
 }
-catch_up() {
-	end=$(sql 5001 "SELECT pg_current_wal_flush_lsn()")
-	until [ "$(sql 5002 "SELECT pg_last_wal_replay_lsn() >= '$end'")" = t ]; do sleep 0.1; done
-}
+replayed() { [ "$(sql 5002 "SELECT pg_last_wal_replay_lsn() >= '$1'")" = t ]; }
+catch_up() { wait_for replayed "$(sql 5001 "SELECT pg_current_wal_flush_lsn()")"; }
 as_owner initdb --no-sync -A trust -D primary -c wal_level=logical \
 	-c hot_standby_feedback=on -c wal_retrieve_retry_interval=100ms -c autovacuum=off >/dev/null
 start primary 5001

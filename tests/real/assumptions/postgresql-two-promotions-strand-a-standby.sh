@@ -21,13 +21,6 @@ need_postgresql 15 99
 start() { as_owner pg_ctl -sD "$1" -l "$1.log" -o "-k $work -h '' -p $2" start; }
 stop() { as_owner pg_ctl -sD "$1" -m immediate stop; }
 sql() { as_owner psql -XAtq -h "$work" -p "$1" -c "$2" postgres; }
-wait_for() {
-	deadline=$(($(date +%s) + 60))
-	until "$@"; do
-		[ "$(date +%s)" -lt $deadline ] || { echo "timeout: $*" >&2 && exit 1; }
-		sleep 0.2
-	done
-}
 replayed() { [ "$(sql 5002 "SELECT pg_last_wal_replay_lsn() >= '$1'")" = t ]; }
 catch_up() { wait_for replayed "$(sql 5001 "SELECT pg_current_wal_flush_lsn()")"; }
 refused_three_times() { [ "$(grep -c "$error" standby.log)" -ge 3 ]; }

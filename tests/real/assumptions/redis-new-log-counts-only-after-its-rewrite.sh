@@ -17,20 +17,23 @@ need redis-server redis-cli
 ask() { redis-cli -s socket "$@"; }
 fact() { ask info | tr -d '\r' | sed -n "s/^$1://p"; }
 keys() { ask keys '*' | sort | xargs; }
+answers() { [ "$(redis-cli "$@" ping 2>&1)" = PONG ]; }
+is_linked() { [ "$(fact master_link_status)" = up ]; }
 start_replica() {
 	setsid redis-server --port 0 --unixsocket socket --save '' --appendonly yes \
 		--appendfsync always >log &
 	replica=$!
-	until [ "$(ask ping 2>&1)" = PONG ]; do sleep 0.1; done
+	wait_for answers -s socket
 }
 
 redis-server --bind 127.0.0.1 --port 16398 --save '' --repl-diskless-sync-delay 0 >primary.log &
-until redis-cli -p 16398 set copied 1 >/dev/null 2>&1; do sleep 0.1; done
+wait_for answers -p 16398
+redis-cli -p 16398 set copied 1 >/dev/null
 start_replica
 ask set former 1 >/dev/null
 ask config set rdb-key-save-delay 10000000 >/dev/null # in place of much data
 ask replicaof 127.0.0.1 16398 >/dev/null
-until [ "$(fact master_link_status)" = up ]; do sleep 0.1; done
+wait_for is_linked
 ask replicaof no one >/dev/null
 
 enabled=$(fact aof_enabled) answer=$(ask set acknowledged 1)

@@ -17,7 +17,8 @@ redis-server --port 0 --unixsocket socket --replicaof 127.0.0.1 0 \
 
 ask() { redis-cli -s socket "$@"; }
 fact() { ask info replication | tr -d '\r' | sed -n "s/^$1://p"; }
-until ask ping >/dev/null 2>&1; do sleep 0.1; done
+answers() { ask ping >/dev/null 2>&1; }
+wait_for answers
 
 ask replicaof no one >/dev/null
 ask set key value >/dev/null

@@ -28,7 +28,8 @@ printf '[Service]\nType=oneshot\nBindPaths=\nExecStart=/bin/true\n' \
 	>/run/home/systemd/user/file.service
 
 /usr/lib/systemd/systemd --user 2>/run/log &
-until systemctl --user list-units >/dev/null 2>&1; do sleep 0.1; done
+answers() { systemctl --user list-units >/dev/null 2>&1; }
+wait_for answers
 
 try() {
 	what=$1

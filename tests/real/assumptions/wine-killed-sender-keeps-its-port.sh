@@ -48,10 +48,12 @@ int main(int argc, char **argv)
 		if (!CreateProcessA(NULL, line, NULL, NULL, FALSE, 0, NULL, NULL, &startup, &child))
 			return 1;
 		WaitForSingleObject(ready, INFINITE);
+		/* The time is the subject: the kill has to hit an arbitrary moment of the calls. */
 		Sleep(20);
 		TerminateProcess(child.hProcess, 1);
 		WaitForSingleObject(child.hProcess, INFINITE);
 	}
+	/* The time is the subject: a port must stay bound, and not just be released late. */
 	Sleep(5000);
 	for (int i = 0; i < 2 * RUNS; i++)
 		kept[i % 2] += bound(FIRST_PORT + i) == INVALID_SOCKET;
