@@ -48,8 +48,9 @@ static const char *const already[REQUEST_KINDS] = {
 };
 
 static const char role_timeout[] =
-    "no answer for {role} within {limit}: no owner or no majority is reachable; see `failoverd "
-    "status`. The command may still have been carried out";
+    "no answer for {role} within {limit}: no owner or no majority is reachable, or the owner "
+    "is still busy with an earlier command; see `failoverd status`. "
+    "The command may still have been carried out";
 static const char node_timeout[] =
     "{target} did not answer within {limit}; is it running and reachable, and can it write its "
     "state?";

@@ -205,19 +205,16 @@ static void set_wanted(struct step *step, uint8_t r, const struct asked *asked)
 {
 	struct role *role = &step->m->roles[r];
 	enum wanted wanted = asked->request->kind == REQUEST_STOP ? WANTED_STOPPED : WANTED_STARTED;
-	if (role->claim.state == CLAIM_RELEASING || record_is_last(&role->record))
+	/* This owner must not overwrite a later owner's decision that is already known. */
+	if (role->claim.state == CLAIM_RELEASING || record_is_last(&role->record) ||
+	    role->record.epoch > role->claim.epoch)
 		return; /* the next owner will carry out the command */
 	/* The next owner may have heard the request, and would carry it out in spite of a refusal.
-	 * So the request waits its turn, unless the command before it will take long. */
-	if (role->operation.active) {
-		if (request_is_seed(role->operation.kind) || step->m->disk_fails)
-			give_verdict(step, asked, VERDICT_BUSY, 0, 0);
+	 * So the request waits until it can be stored, or its requester gives up. */
+	if (role->operation.active || role->claim.is_held)
 		return;
-	}
 	bool already = role->record.wanted == wanted;
-	/* This owner must not overwrite a later owner's decision that is already known. */
-	if (role->record.epoch > role->claim.epoch ||
-	    (!already && !record_is_followed(&role->record, asked->request->follows))) {
+	if (!already && !record_is_followed(&role->record, asked->request->follows)) {
 		give_verdict(step, asked, VERDICT_SUPERSEDED, 0, 0);
 		return;
 	}
@@ -382,15 +379,15 @@ static void carry_out_as_owner(struct step *step, const struct asked *asked)
 		restart(step, r, asked);
 	else if (asked->request->kind == REQUEST_MAINTAIN)
 		maintain(step, r, asked);
+	else if (asked->request->kind == REQUEST_STOP || asked->request->kind == REQUEST_START)
+		set_wanted(step, r, asked);
 	/* A held role has no majority to store the command, or to vote for another owner. */
 	else if (role->claim.is_held)
 		give_verdict(step, asked, VERDICT_HELD, 0, m->self_id);
 	else if (asked->request->kind == REQUEST_MOVE)
 		move(step, r, asked);
-	else if (request_is_seed(asked->request->kind))
-		seed(step, r, asked);
 	else
-		set_wanted(step, r, asked);
+		seed(step, r, asked);
 }
 
 static void finish(struct step *step, uint8_t r, enum verdict verdict)

@@ -222,6 +222,34 @@ static void refuse_own(struct step *step, uint8_t i, enum verdict verdict)
 	drop_own(m, i);
 }
 
+/* Refuses a stop or start that this member, as the owner, could not store for a long time, and
+ * returns true if so. Any owner carries out such a request, so it can be refused for this reason
+ * only before another member has heard it. */
+static bool refuse_unstorable(struct step *step, uint8_t i)
+{
+	const struct member *m = step->m;
+	const struct request *request = &m->requests[i].request;
+	if (request->kind != REQUEST_STOP && request->kind != REQUEST_START)
+		return false;
+	const struct role *role = &m->roles[roles_find(m, request->role)];
+	const bool is_busy =
+	    role->operation.active && (request_is_seed(role->operation.kind) || m->disk_fails);
+	if (role->claim.state != CLAIM_HOLDING ||
+	    instant_reached(step->now, role->claim.lease_end) || (!role->claim.is_held && !is_busy))
+		return false;
+	const struct answer answer = {.requester = m->self_id,
+	                              .request = request->id,
+	                              .verdict = role->claim.is_held ? VERDICT_HELD : VERDICT_BUSY,
+	                              .target = m->self_id};
+	step_log_limited(step, (struct decision){.kind = DECISION_REQUEST_REFUSED,
+	                                         .role = role->id,
+	                                         .peer = m->setup->self,
+	                                         .detail = (uint8_t)answer.verdict,
+	                                         .count = (uint32_t)request->kind});
+	answer_own(step, &answer);
+	return true;
+}
+
 /* Completes request `i`, which from now on is part of this member's heartbeats, or refuses it at
  * once. */
 static void form(struct step *step, uint8_t i)
@@ -231,6 +259,8 @@ static void form(struct step *step, uint8_t i)
 	own->request.follows = follows(step, &own->request);
 	own->is_held_back = false;
 	step_changed(step);
+	if (refuse_unstorable(step, i))
+		return;
 	if (request_is_for_copy(own->request.kind) && own->request.follows == 0) {
 		refuse_own(step, i, VERDICT_UNREACHABLE);
 		return;

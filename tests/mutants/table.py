@@ -369,8 +369,8 @@ MUTANTS = [
     Mutant(
         "command-follows-nothing",
         "proto/policy/command.c",
-        "(!already && !record_is_followed(&role->record, asked->request->follows))) {",
-        "(!already && asked->request->id == 0)) {",
+        "(!already && !record_is_followed(&role->record, asked->request->follows)) {",
+        "(!already && asked->request->id == 0) {",
         "a stop or start that follows another command than it knew of is not carried out",
         killers=("scenario/stop-carried-out-once",),
     ),

@@ -87,6 +87,7 @@ proto_tests = [
   'receive',
   'record',
   'recovery',
+  'refusal',
   'rejoin',
   'relay',
   'renewal',
