@@ -119,6 +119,8 @@ uint64_t member_cluster_id(const struct member *m);
 struct path_view {
 	bool heard;
 	struct span age; /* the time since a page last arrived on this path */
+	/* the time since pages were last known to pass in both directions */
+	struct span two_way_age;
 	bool has_rtt;
 	struct span rtt;
 	uint8_t loss_in;  /* percent of the peer's pages that did not arrive here */

@@ -33,7 +33,7 @@ void mtu_prober_send(struct mtu_prober *prober, struct instant now)
 			                   path->loss_in <= LOSS_PERCENT_MAX &&
 			                   path->loss_out <= LOSS_PERCENT_MAX;
 
-			if (mtu_probe(&prober->paths[peer][i], works, path->age,
+			if (mtu_probe(&prober->paths[peer][i], works, path->two_way_age,
 			              member->incarnation, now, probe))
 				send_sealed(prober, peer, i, probe);
 		}

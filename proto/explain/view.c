@@ -39,6 +39,7 @@ static void view_path(const struct member *m, uint8_t peer, uint8_t index, struc
 	*view = (struct path_view){
 	    .heard = path->heard && instant_before(now, lost_at),
 	    .age = path->heard ? instant_since(now, path->heard_at) : (struct span){0},
+	    .two_way_age = instant_since(now, instant_earlier(path->heard_at, path->delivered_at)),
 	    .has_rtt = path->has_rtt,
 	    .rtt = path->rtt,
 	    .loss_in = path_loss(path, m->peers[peer].heard),

@@ -22,6 +22,7 @@ static void hear_path_echoes(struct step *step, struct peer *peer, const struct 
 		    sent_find(&step->m->sent, echo->stamp.seq - heard->seq_behind);
 		if (sent == NULL)
 			continue;
+		peer->paths[i].delivered_at = instant_later(peer->paths[i].delivered_at, sent->at);
 		struct span there_and_back = instant_since(step->now, sent->at);
 		path_round_trip(&peer->paths[i],
 		                (struct span){there_and_back.ns - span_us(heard->age_us).ns});

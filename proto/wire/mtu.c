@@ -44,8 +44,8 @@ bool mtu_probe(struct mtu_path *path, bool works, struct span silence, uint32_t 
 	}
 	const struct span waited = instant_since(now, path->sent_at);
 
-	/* A dead peer counts as heard for a lease, which may outlast all the retries. So a probe
-	 * counts as lost only once a heartbeat has arrived after it. */
+	/* A path that is cut seems to work for a lease, which may outlast all the retries. So a
+	 * probe counts as lost only once later heartbeats have passed in both directions. */
 	if (waited.ns < span_ms(retries ? MTU_RETRY_MS : MTU_PROBE_MS).ns || silence.ns > waited.ns)
 		return false;
 	path->sent.seq++;

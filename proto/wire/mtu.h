@@ -29,8 +29,8 @@ struct mtu_path {
 /* Returns whether this member, rather than `peer`, sends the MTU probes between the two. */
 bool mtu_is_prober(const struct setup *setup, uint8_t peer);
 /* If a probe is due, writes it and returns true. `works` says whether heartbeats pass in both
- * directions; while they do not, nothing is sent or reported. `silence` is the time since a
- * heartbeat last arrived on the path. */
+ * directions; while they do not, nothing is sent or reported. `silence` is the time since
+ * heartbeats were last known to pass both ways on the path. */
 bool mtu_probe(struct mtu_path *path, bool works, struct span silence, uint32_t incarnation,
                struct instant now, uint8_t probe[MESSAGE_BYTES]);
 /* Takes any authentic message that arrived on the path from a peer in that incarnation. Returns

@@ -22,6 +22,8 @@ struct path {
 	struct span least, least_before;
 	uint8_t samples;  /* the number of round trips in the current batch */
 	uint8_t loss_out; /* percent of our pages that the peer missed on this path */
+	/* when this member sent the newest page that the peer reports to have had on this path */
+	struct instant delivered_at;
 };
 
 /* Records that a page with this stamp arrived on the path. */

@@ -58,6 +58,8 @@ START_TEST(each_echoed_path_has_its_own_loss_and_round_trip)
 	ck_assert_int_eq(peer->paths[1].rtt.ns, span_ms(50).ns);
 	ck_assert_uint_eq(peer->paths[0].loss_out, 0);
 	ck_assert_uint_eq(peer->paths[1].loss_out, 25);
+	ck_assert_int_eq(peer->paths[0].delivered_at.ns, solo_at(200).ns);
+	ck_assert_int_eq(peer->paths[1].delivered_at.ns, solo_at(0).ns);
 	ck_assert(!peer->paths[2].has_rtt);
 	free(s);
 }

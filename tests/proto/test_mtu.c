@@ -3,6 +3,7 @@
  * Tests the probes of the path MTU between two members, in simulated time.
  */
 #include "proto/wire/mtu.h"
+#include "tests/proto/cluster.h"
 #include "tests/suite.h"
 
 enum { INCARNATION = 3, DETECTION_MS = MTU_PROBE_MS + MTU_PROBES_LOST * MTU_RETRY_MS };
@@ -67,6 +68,44 @@ START_TEST(a_peer_that_falls_silent_under_a_long_lease_is_not_reported)
 }
 END_TEST
 
+/* Runs the cluster while no probe of its first member to the second one gets an echo. Returns
+ * whether the path was ever reported. */
+static bool is_ever_reported(struct cluster *c, struct mtu_path *path, int ms)
+{
+	uint8_t probe[MESSAGE_BYTES];
+	struct peer_view view;
+	bool was_reported = false;
+
+	for (; ms > 0; ms -= MTU_RETRY_MS) {
+		cluster_run(c, span_ms(MTU_RETRY_MS));
+		member_view_peer(&c->members[0], 1, c->now, &view);
+		(void)mtu_probe(path, view.fresh, view.paths[0].two_way_age, INCARNATION, c->now,
+		                probe);
+		was_reported |= mtu_is_too_small(path);
+	}
+	return was_reported;
+}
+
+START_TEST(a_one_way_cut_is_not_reported)
+{
+	constexpr int LEASE_MS = 4 * DETECTION_MS;
+	struct cluster *c = cluster_new(false);
+	struct mtu_path path = {};
+	bool *cut = _i == 0 ? &c->deaf[1] : &c->mute[1];
+
+	for (uint8_t i = 0; i < CLUSTER_MEMBERS; i++) {
+		c->setups[i].timing.lease = span_ms(LEASE_MS);
+		cluster_boot(c, i, nullptr, nullptr);
+	}
+	cluster_run(c, span_ms(LEASE_MS));
+	*cut = true;
+	ck_assert(!is_ever_reported(c, &path, 2 * LEASE_MS));
+	*cut = false;
+	ck_assert(is_ever_reported(c, &path, 2 * DETECTION_MS));
+	cluster_free(c);
+}
+END_TEST
+
 START_TEST(replayed_and_short_messages_have_no_effect)
 {
 	struct scene s = {0};
@@ -90,5 +129,6 @@ int main(void)
 	    a_peer_that_falls_silent_under_a_long_lease_is_not_reported,
 	    replayed_and_short_messages_have_no_effect,
 	};
-	return suite_run(&(struct suite){.name = "mtu"}, tests);
+	const struct suite suite = {.name = "mtu", .loops = {{a_one_way_cut_is_not_reported, 2}}};
+	return suite_run(&suite, tests);
 }
