@@ -13,6 +13,8 @@
 #include "proto/policy/rank.h"
 #include "proto/policy/read_only.h"
 #include "proto/policy/readiness.h"
+#include "proto/policy/request.h"
+#include "proto/policy/retry.h"
 #include "proto/policy/scheduler.h"
 #include "proto/replica/copy.h"
 #include "proto/state/disarm.h"
@@ -211,7 +213,7 @@ void forecast_begin(const struct member *m, struct instant now, struct forecast 
 	f->needed = two_node_may_continue(m) ? 1 : quorum_of(m->voters.count);
 	f->is_disarmed = false;
 	f->down = 0;
-	f->touched = f->exempt = f->vacated = 0;
+	f->touched = f->exempt = f->vacated = f->started = 0;
 	rank_observe(m, count == 0 ? 0 : UINT64_MAX >> (64 - count), now, &f->schedule);
 	for (uint8_t r = 0; r < count; r++)
 		complete(f, r);
@@ -221,6 +223,7 @@ void forecast_assume_start(struct forecast *f, uint8_t r)
 {
 	f->schedule.wanted |= role_bit(r);
 	f->schedule.limited &= ~role_bit(r);
+	f->started |= role_bit(r);
 	f->exempt |= scheduler_family(f->schedule.setup, r);
 }
 
@@ -387,6 +390,29 @@ static uint16_t electable(const struct forecast *f, uint8_t r, uint16_t nodes, u
 	return nodes;
 }
 
+/* Returns the ready nodes that leave a failing role without an owner to its last owner (retry.c).
+ * They do not if that node is among `gone`, or if an operator starts or clears the role. */
+static uint16_t leaving_to_last_owner(const struct forecast *f, uint8_t r, uint16_t gone)
+{
+	const struct member *m = f->member;
+	const struct role *role = &m->roles[r];
+	const struct candidates *candidates = &f->schedule.candidates[r];
+	const uint8_t last = member_index(m, role->last_owner);
+	uint16_t nodes = 0;
+	if (f->schedule.nodes[r] != NO_MEMBER ||
+	    !set_has(candidates->failed & (uint16_t)~gone, last) ||
+	    role->record.wanted != WANTED_STARTED || set_has(f->started, r) ||
+	    request_wants_owner(m, r, f->now))
+		return 0;
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const struct instant failed_at =
+		    p == m->setup->self ? role->failed_at : m->peers[p].roles[r].failed_at;
+		if (instant_before(f->now, retry_left_until(m, r, p, failed_at, f->now)))
+			nodes |= member_bit(p);
+	}
+	return nodes & candidates->ready & candidates->failed;
+}
+
 /* Moves each family whose follower can run only on another node, as the family's owner would. */
 static void reunite(struct forecast *f, uint16_t down)
 {
@@ -472,6 +498,12 @@ void forecast_failure(struct forecast *f, uint16_t down)
 		uint16_t *ready = &s->candidates[r].ready;
 		reasons[r] = f->roles[r];
 		lose_primary(f, r, down);
+		const uint16_t leaving = leaving_to_last_owner(f, r, down) & (uint16_t)~down;
+		if (leaving != 0) {
+			*ready &= (uint16_t)~leaving;
+			reasons[r].no_takeover = CONDITION_FAILED;
+			reasons[r].unready = (uint8_t)__builtin_ctz(leaving);
+		}
 		*ready = f->is_disarmed && !set_has(f->exempt, r)
 		             ? 0
 		             : electable(f, r, *ready & (uint16_t)~lost, down, &reasons[r]);
@@ -556,16 +588,30 @@ static bool stop_outranked(struct forecast *f, uint8_t r)
 	return true;
 }
 
+/* Gives a node to the roles that have none, before `drained` is drained. */
+static void place_unowned(struct forecast *f, uint8_t drained)
+{
+	struct schedule *s = &f->schedule;
+	uint16_t leaving[ROLES_MAX] = {};
+	for (uint8_t r = 0; r < s->setup->role_count; r++) {
+		f->touched |= set_has(s->wanted, r) && s->nodes[r] == NO_MEMBER ? role_bit(r) : 0;
+		leaving[r] = leaving_to_last_owner(f, r, member_bit(drained));
+		s->candidates[r].ready &= (uint16_t)~leaving[r];
+	}
+	scheduler_run(s);
+	settle(s);
+	/* Such a node still accepts a role that is moved to it. */
+	for (uint8_t r = 0; r < s->setup->role_count; r++)
+		s->candidates[r].ready |= leaving[r];
+}
+
 bool forecast_drain(struct forecast *f, uint8_t node, uint8_t target)
 {
 	struct schedule *s = &f->schedule;
 	const uint16_t was_paused = s->paused;
 	uint64_t was_ready = 0;
 	bool is_empty = true;
-	for (uint8_t r = 0; r < s->setup->role_count; r++)
-		f->touched |= set_has(s->wanted, r) && s->nodes[r] == NO_MEMBER ? role_bit(r) : 0;
-	scheduler_run(s);
-	settle(s);
+	place_unowned(f, node);
 	open_step(f);
 	s->paused |= member_bit(node);
 	for (uint8_t r = 0; r < s->setup->role_count; r++) {

@@ -42,6 +42,7 @@ struct forecast {
 	uint64_t touched; /* the roles whose placement some step has put in question */
 	uint64_t vacated; /* the roles that a drain stops, since they give way on all other nodes */
 	uint64_t exempt;  /* roles that get a node even while failover is suspended */
+	uint64_t started; /* the roles for which a `failoverd start` is assumed */
 	/* The forecast for each role, by index in setup.roles. */
 	struct forecast_role roles[ROLES_MAX];
 	struct schedule schedule;

@@ -33,6 +33,7 @@ proto_tests = [
   'fence_status',
   'force',
   'force_rules',
+  'forecast_retry',
   'founding',
   'freshness',
   'gated',
