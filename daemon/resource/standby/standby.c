@@ -39,7 +39,8 @@ struct subject {
 	struct account account;
 	/* the roles that this node is not ready for if the resource's prerequisite is missing */
 	uint64_t bars;
-	bool is_claimed;
+	bool is_claimed; /* the resource, or one that a monitor cannot tell from it, is claimed */
+	bool is_itself_claimed; /* so its prerequisite is not checked */
 	/* the resource was checked for a stray recently enough to allow unfencing */
 	bool was_checked;
 	bool has_failed_stop; /* the hand-over record says that a stop of the stray has failed */
@@ -272,7 +273,7 @@ static const char *find_lack(const struct standby *standby, uint8_t role, bool o
 	for (unsigned i = 0; i < standby->count; i++) {
 		const struct subject *subject = &standby->subjects[i];
 
-		if ((subject->bars >> role & 1) != 0 && !subject->is_claimed &&
+		if ((subject->bars >> role & 1) != 0 && !subject->is_itself_claimed &&
 		    basis_is_command(subject->basis) == of_command &&
 		    basis_lack(subject->basis)[0] != '\0')
 			return basis_lack(subject->basis);
@@ -293,7 +294,7 @@ static void judge(struct standby *standby)
 		const struct subject *subject = &standby->subjects[i];
 
 		barred |= subject->bars;
-		if (subject->bars != 0 && !subject->is_claimed &&
+		if (subject->bars != 0 && !subject->is_itself_claimed &&
 		    basis_is_unanswered(subject->basis))
 			unanswered |= subject->bars;
 	}
@@ -344,7 +345,7 @@ static void seek_next(struct standby *standby, struct instant now)
 
 		if (poller_is_busy(poller))
 			return;
-		if (!standby->subjects[i].is_claimed &&
+		if (!standby->subjects[i].is_itself_claimed &&
 		    (next == nullptr || instant_before(poller_due(poller), poller_due(next))))
 			next = poller;
 	}
@@ -380,7 +381,7 @@ static bool start_one(struct standby *standby, struct instant now)
 		if (subject->basis != NULL && basis_is_command(subject->basis) &&
 		    poller_turn(basis_poller(subject->basis),
 		                (may_start || basis_is_unanswered(subject->basis)) &&
-		                    !has_started && !subject->is_claimed))
+		                    !has_started && !subject->is_itself_claimed))
 			has_started = true;
 	}
 	standby->next += has_started;
@@ -438,9 +439,10 @@ static void on_turn(void *context)
 		 * last answer of the unit's monitor, which still holds. */
 		if (is_awaited(subject) && monitor_is_current(subject->monitor))
 			runner_observe(standby->settings.runner, subject->index, FINDING_UNKNOWN);
-		is_idle = is_idle && subject->is_claimed &&
-		          view_of(subject).watch->state == STRAY_NONE &&
-		          (subject->basis == NULL || !poller_is_busy(basis_poller(subject->basis)));
+		is_idle =
+		    is_idle && subject->is_claimed && view_of(subject).watch->state == STRAY_NONE &&
+		    (subject->basis == NULL ||
+		     (subject->is_itself_claimed && !poller_is_busy(basis_poller(subject->basis))));
 	}
 	for (unsigned i = 0; i < standby->count; i++)
 		is_waiting = is_waiting || is_awaited(&standby->subjects[i]);
@@ -470,6 +472,8 @@ void standby_update(struct standby *standby)
 	for (unsigned i = 0; i < standby->count; i++) {
 		struct subject *subject = &standby->subjects[i];
 		const bool is_claimed = strays_is_claimed(standby->settings.strays, subject->index);
+		const bool is_itself_claimed =
+		    strays_is_itself_claimed(standby->settings.strays, subject->index);
 
 		if (is_claimed != subject->is_claimed) {
 			const bool rests = is_claimed || view_of(subject).is_stopping;
@@ -484,6 +488,10 @@ void standby_update(struct standby *standby)
 				runner_watch(standby->settings.runner, subject->index, !is_claimed,
 				             roles_of(subject));
 			}
+		}
+		if (is_itself_claimed != subject->is_itself_claimed) {
+			subject->is_itself_claimed = is_itself_claimed;
+			is_changed = true;
 			if (subject->basis != NULL)
 				basis_reset(subject->basis, now);
 		}

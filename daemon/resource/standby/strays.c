@@ -39,17 +39,34 @@ static bool are_alike(const struct strays *strays, uint8_t one, uint8_t other)
 	       (!type_is_address(&all[one]) && strcmp(all[one].name, all[other].name) == 0);
 }
 
-bool strays_is_claimed(const struct strays *strays, uint8_t resource)
+/* If `is_strict`, a resource of another name counts only in a retired role. */
+static bool is_claimed(const struct strays *strays, uint8_t resource, bool is_strict)
 {
+	const struct config *config = config_of(strays);
 	const uint64_t roles = strays->of[resource].roles & strays->claims;
 	for (uint8_t r = 0; r < ROLES_MAX && roles >> r != 0; r++) {
-		const struct config_role *role = &config_of(strays)->roles[r];
-		for (uint8_t i = 0; (roles >> r & 1) != 0 && i < role->resource_count; i++)
+		const struct config_role *role = &config->roles[r];
+		const bool needs_name = is_strict && !config->setup.roles[r].retired;
+		for (uint8_t i = 0; (roles >> r & 1) != 0 && i < role->resource_count; i++) {
+			const uint8_t other = role->resources[i];
 			if ((strays->stopped[r] >> i & 1) == 0 &&
-			    are_alike(strays, resource, role->resources[i]))
+			    are_alike(strays, resource, other) &&
+			    (!needs_name || strcmp(config->resources[resource].name,
+			                           config->resources[other].name) == 0))
 				return true;
+		}
 	}
 	return false;
+}
+
+bool strays_is_claimed(const struct strays *strays, uint8_t resource)
+{
+	return is_claimed(strays, resource, false);
+}
+
+bool strays_is_itself_claimed(const struct strays *strays, uint8_t resource)
+{
+	return is_claimed(strays, resource, true);
 }
 
 /* --- recording */

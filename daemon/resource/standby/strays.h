@@ -105,6 +105,9 @@ void strays_hear(struct strays *strays, const struct network_change *change);
 /* Returns whether this host claims a role that lists the resource, or an indistinguishable
  * resource, and has not yet stopped that resource for a release. */
 bool strays_is_claimed(const struct strays *strays, uint8_t resource);
+/* Returns the same for the resource itself, also under the name that it has in a retired role.
+ * Another resource with an equal command does not count. */
+bool strays_is_itself_claimed(const struct strays *strays, uint8_t resource);
 /* Records whether the resource now runs here without a claim. `detail` says what is being done
  * about the stray or how it ended, and is truncated to fit. This calls the callbacks, so it must
  * not be called from inside a step of the member. */

@@ -222,3 +222,27 @@ def test_what_another_role_has_here_is_no_stray_before_or_after_a_reload(scene):
     assert scene.acts("beta") == ["start disk", "start db"]
     assert scene.acts("alpha") == ["start disk", "start app"]
     scene.all_healthy()
+
+
+@pytest.mark.parametrize("equal", ["stop", "start stop status"])
+def test_a_standby_command_runs_beside_a_resource_with_equal_commands(cluster, equal):
+    scene = Scene(cluster)
+    text = scene.head + "[role web]\nnodes = alpha, beta\nresources = app\n"
+    text += "[role data]\nnodes = beta, alpha\nresources = db\n"
+    (scene.path / "shared").write_text(
+        f'#!/bin/sh\nexec {scene.path}/script "$FAILOVERD_RESOURCE" "$1"\n'
+    )
+    (scene.path / "shared").chmod(0o755)
+    for name in ("app", "db"):
+        text += f"[resource {name}]\ntype = script\nstatus_interval = 1s\n{USER}"
+        for act in ("start", "stop", "status"):
+            program = "shared" if act in equal.split() else f"script {name}"
+            text += f"{act} = {scene.path}/{program} {act}\n"
+    cluster.config.write_text(f"{text}standby = {scene.path}/script db standby\n")
+    cluster.start()
+    until(lambda: scene.has("alpha.app") and scene.has("beta.db"), "both roles are up")
+    scene.touch("alpha.db.standby-fails")
+    until(
+        lambda: "device is busy" in cluster.alpha.ask("status", "data").stdout,
+        "alpha reports that it is not ready for data",
+    )
