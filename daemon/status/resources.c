@@ -4,6 +4,7 @@
  * is missing from a role that should be up, and maintenance.
  */
 #include <stdio.h>
+#include <string.h>
 
 #include "config/overlap.h"
 #include "config/resource_type.h"
@@ -11,6 +12,7 @@
 #include "daemon/base/json.h"
 #include "daemon/status/sections.h"
 #include "daemon/status/status.h"
+#include "proto/state/disarm.h"
 
 enum { DETAIL_TEXT_BYTES = 200 };
 
@@ -233,10 +235,30 @@ enum planned_work status_planned(const struct status_sources *from, const struct
 	return self.quorum ? work : PLANNED_NONE;
 }
 
-/* Whatever happens to a resource in a maintenance is the operator's doing. */
-static bool is_maintained(const struct role_view *view, const struct resource_report *report)
+/* Returns whether a role that lists the resource is in maintenance on the node. */
+static bool has_maintained_role(const struct status_sources *from, uint8_t resource, uint8_t node)
 {
-	return view->maintenance_left.ns > 0 || report->maintenance_s != 0;
+	for (uint8_t r = 0; r < from->config->setup.role_count; r++) {
+		const struct config_role *role = &from->config->roles[r];
+		struct role_view view;
+
+		if (memchr(role->resources, resource, role->resource_count) == nullptr)
+			continue;
+		member_view_role(from->member, r, from->member->now, &view);
+		if (view.owner == node && view.maintenance_left.ns > 0)
+			return true;
+	}
+	return false;
+}
+
+/* Whatever happens to a resource on its owner in a maintenance is the operator's doing. A resource
+ * that is up has nothing to excuse, which saves the search among the roles. */
+static bool is_maintained(const struct status_sources *from, const struct role_view *view,
+                          uint8_t resource, const struct resource_report *report)
+{
+	return report->state != RESOURCE_UP && view->owner != NO_MEMBER &&
+	       (report->maintenance_s != 0 || disarm_is_on(from->member, from->member->now) ||
+	        has_maintained_role(from, resource, view->owner));
 }
 
 static void warn_of_owner(cJSON *problems, const struct status_sources *from, uint8_t role,
@@ -337,7 +359,7 @@ void status_missing(const struct status_health *health, const struct status_sour
 
 			warn_of_optional(health->risks, &config->resources[index], owner,
 			                 &seen.report, detail);
-			if (is_maintained(view, &seen.report))
+			if (is_maintained(from, view, index, &seen.report))
 				health_plan(health, health->risks, first);
 			continue;
 		}
@@ -349,7 +371,7 @@ void status_missing(const struct status_health *health, const struct status_sour
 		warn_of_critical(health->problems, config->setup.roles[role].name, owner,
 		                 config->resources[index].name, state, detail);
 		if (status_planned(from, view, now) != PLANNED_NONE ||
-		    is_maintained(view, &seen.report))
+		    is_maintained(from, view, index, &seen.report))
 			health_plan(health, health->problems,
 			            cJSON_GetArraySize(health->problems) - 1);
 		is_reported = true;
@@ -383,7 +405,7 @@ static void add_owned(cJSON *list, const struct role_scene *scene, uint8_t place
 	const bool known =
 	    view->owner != NO_MEMBER &&
 	    status_resource_report(scene->from, index, view->owner, scene->now, &seen);
-	const bool maintained = is_maintained(view, &seen.report);
+	const bool maintained = is_maintained(scene->from, view, index, &seen.report);
 	const enum severity severity = severity_of(known ? &seen.report : nullptr, is_critical,
 	                                           maintained || scene->work != PLANNED_NONE);
 
@@ -445,9 +467,9 @@ static void add_instances(cJSON *list, const struct role_scene *scene, uint8_t p
 		const bool known =
 		    node->reachable &&
 		    status_resource_report(scene->from, index, node->member, scene->now, &seen);
-		const bool is_planned =
-		    node->member == view->owner &&
-		    (scene->work != PLANNED_NONE || is_maintained(view, &seen.report));
+		const bool is_planned = node->member == view->owner &&
+		                        (scene->work != PLANNED_NONE ||
+		                         is_maintained(scene->from, view, index, &seen.report));
 		const enum severity severity =
 		    severity_of(known ? &seen.report : nullptr,
 		                config_is_critical(config, view->setup_role, place), is_planned);
@@ -594,7 +616,7 @@ static void report_failures(const struct status_health *health, const struct sta
 		    "role %s stays on %s during maintenance, although resource %s has failed",
 		    config->setup.roles[r].name, config->setup.members[view->owner].name,
 		    config->resources[resource].name);
-		if (is_maintained(view, &seen.report))
+		if (is_maintained(from, view, resource, &seen.report))
 			health_plan(health, health->problems,
 			            cJSON_GetArraySize(health->problems) - 1);
 	}

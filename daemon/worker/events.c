@@ -15,6 +15,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/resource/kinds/table.h"
 #include "daemon/worker/root.h"
+#include "proto/state/disarm.h"
 
 /* Exits because an invariant is broken. No effect of the step is applied, and the next worker
  * continues from the state that was kept before the step. If that worker fails too, the guard
@@ -675,10 +676,13 @@ static void penalty(void *context, uint8_t role, uint16_t sum, const char *why,
 static void changed(void *context, const struct resource_change *change)
 {
 	const struct daemon *daemon = context;
+	struct resource_change known = *change;
 
-	journal_resource(daemon->journal, &daemon->config, change);
+	/* Only the member knows of a maintenance of the whole cluster. */
+	known.is_maintained |= disarm_is_on(&daemon->member, platform_now());
+	journal_resource(daemon->journal, &daemon->config, &known);
 	if (!is_closing(daemon))
-		cause_log_resource(&daemon->cause_log, change);
+		cause_log_resource(&daemon->cause_log, &known);
 }
 
 static bool may_act(void *context, uint8_t role)

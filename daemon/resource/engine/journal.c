@@ -34,9 +34,10 @@ static void record(const struct runner *runner, uint8_t role, struct resource_ch
 
 static bool is_maintained(const struct runner *runner, uint8_t role, uint16_t index)
 {
+	const struct instant until =
+	    instance_maintained_until(&runner->table.instances, instance_at(runner, index));
 	return instant_before(platform_now(),
-	                      instant_later(instance_at(runner, index)->now.maintenance_until,
-	                                    role_at(runner, role)->maintenance_until));
+	                      instant_later(until, role_at(runner, role)->maintenance_until));
 }
 
 static void record_resource(const struct runner *runner, uint8_t role, uint16_t index,

@@ -4,6 +4,8 @@ resources of the role finish a start or a stop, so each phase lasts until it has
 
 import getpass
 import json
+import os
+import signal
 
 import pytest
 
@@ -177,3 +179,34 @@ def test_the_restart_for_an_edit_is_a_planned_outage(held):
     assert outage["planned"]
     journal = held.alpha.status()["journal"]
     assert [line["planned"] for line in journal if line["event"] == "interrupted"] == [True]
+
+
+SHARING = "[role mail]\nnodes = alpha, beta\nwith = web\nresources = app\n"
+
+
+@pytest.mark.parametrize("subject", ["--cluster", "web", "app"])
+@pytest.mark.parametrize("more", ["", SHARING], ids=["alone", "shared"])
+def test_a_process_that_is_killed_in_a_maintenance_is_planned(cluster, subject, more):
+    """A restart in place is a problem only after a second, so this one takes three."""
+    cluster.config.write_text(
+        cluster.configuration.replace("sleep 1000", "sleep 1000\nready_delay = 3s") + more
+    )
+    alpha = cluster.start().owned("alpha").all_ready().alpha
+    until(lambda: all(member.status()["healthy"] for member in cluster.members), "all is up")
+    assert alpha.ask("maintenance", subject).returncode == DONE
+    until(lambda: all(member.status()["planned"] for member in cluster.members), "all know it")
+    os.kill(alpha.status()["resources"][0]["pid"], signal.SIGKILL)
+
+    for status in seen_by_all(cluster.members, "app"):
+        assert status["summary"]["state"] == "planned", status["findings"]
+        assert {role["summary"]["severity"] for role in status["roles"]} == {"planned"}
+    status = alpha.status()
+    assert all(role["change"]["planned"] for role in status["roles"])
+    assert not [
+        line for line in status["journal"] if line["role"] and line["severity"] == "problem"
+    ]
+    if subject != "--cluster":
+        assert alpha.ask("maintenance", subject, "--end").returncode == DONE
+    until(lambda: last_outage(alpha)["ended_ms"], "the role is up again")
+    listed = cluster.w1.command("why", "--all", *cluster.w1.options("state-dir", "run-dir")).stdout
+    assert "web: planned" in listed and "unplanned" not in listed, listed
