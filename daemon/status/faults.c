@@ -269,12 +269,12 @@ static void add_own(const struct status_health *health, const struct status_sour
 	const struct config *config = from->config;
 
 	if (from->refusal != NULL)
-		json_sentence(health->problems,
+		json_sentence(health->risks,
 		              "the edited configuration was refused, so the earlier one applies "
 		              "until `failoverd reload` on %s: %s",
 		              config->setup.members[config->setup.self].name, from->refusal);
 	if (from->is_reload_refused)
-		json_sentence(health->problems,
+		json_sentence(health->risks,
 		              "a reload by SIGHUP was refused, so the earlier configuration still "
 		              "applies: run `failoverd reload` on %s",
 		              config->setup.members[config->setup.self].name);

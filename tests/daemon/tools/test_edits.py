@@ -93,7 +93,7 @@ def in_use(member):
 
 
 def refusals(member):
-    return "\n".join(line for line in member.status()["problems"] if "was refused" in line)
+    return "\n".join(line for line in member.status()["risks"] if "was refused" in line)
 
 
 def assert_start_refuses(member, reason):
@@ -114,6 +114,17 @@ def assert_all_refuse(member, reason):
 # --- a start
 
 
+def test_a_refused_file_on_a_witness_only_degrades_the_cluster(hosts):
+    w1 = hosts.start().cluster.w1
+    hosts.edit(w1, ("[cluster]", "[clutser]"))
+    w1.end()
+    w1.start()
+    hosts.cluster.settle()
+    for member in hosts.cluster.members:
+        until(lambda m=member: "was refused" in m.ask("status").stdout, "the member knows of it")
+        assert member.status()["degraded"], member.status()["problems"]
+
+
 @pytest.mark.ci
 def test_a_start_runs_the_applied_file_until_a_refused_edit_is_undone_or_forced(hosts):
     """Fault 55: a restart after an edit that must not be applied."""
@@ -121,7 +132,7 @@ def test_a_start_runs_the_applied_file_until_a_refused_edit_is_undone_or_forced(
     changes = (RENAME, ("= app", "= job"), (" app]", " job]"), (base.DIGEST_KEY, "5a" * 16))
     hosts.edit(beta, *changes)
     assert_all_refuse(beta, "could run twice")
-    until(lambda: "beta reports" in refusals(hosts.alpha), "alpha shows the problem, too")
+    until(lambda: "beta reports" in refusals(hosts.alpha), "alpha shows the risk, too")
     said(beta.command("internal", "keep", *beta.options()))  # as the systemd unit does
     assert_start_refuses(beta, "could run twice")
     said(beta.command("config", "rollback", *beta.options()))

@@ -140,7 +140,7 @@ def test_a_reason_that_does_not_fit_into_a_heartbeat_ends_with_dots(scene):
     [("[cluster]", "[clutser]"), ("name = lab", "name = other")],
     ids=["invalid", "cuts-off"],
 )
-def test_a_file_that_sighup_does_not_apply_is_a_problem_on_every_member(scene, old, new):
+def test_a_file_that_sighup_does_not_apply_is_a_risk_on_every_member(scene, old, new):
     cluster = scene.boot(Role("web", resources={"app": scene.process("app")}))
     before = cluster.status("alpha").json
     sighup = ["sh", "-c", f"kill -HUP {before['guard']['pid']}"]
@@ -150,7 +150,7 @@ def test_a_file_that_sighup_does_not_apply_is_a_problem_on_every_member(scene, o
     cluster.inside("alpha", sighup)
     cluster.wait_log("alpha", "the daemon continues unchanged")
     assert cluster.status("alpha").json["pid"] == before["pid"]
-    all_say(cluster, "problems", "a reload by SIGHUP was refused")
+    all_say(cluster, "risks", "a reload by SIGHUP was refused")
     cluster.write_configuration()
     cluster.inside("alpha", sighup)
     cluster.wait_log("alpha", "replaced process")
