@@ -68,6 +68,7 @@ tools_sources = import_sources + files(
   'history/explain.c',
   'history/inquiry.c',
   'history/merge.c',
+  'history/role_names.c',
   'history/older.c',
   'history/outage.c',
   'history/outage_find.c',

@@ -17,6 +17,7 @@
 #include "tools/history/merge.h"
 #include "tools/history/older.h"
 #include "tools/history/outage.h"
+#include "tools/history/role_names.h"
 
 static const struct cli_option all_option = {.name = "--all",
                                              .help = "every member; for why, every role"};
@@ -31,6 +32,8 @@ enum {
 	/* Equal entries of different members that are at most this far apart count as one event. */
 	ECHO_MS = 15 * 1000,
 	SHOWN_MAX = 64,
+	/* The time limit for journals that are fetched only for the names of roles. */
+	NAMES_LIMIT_MS = 2000,
 };
 
 /* --- the summary: what was asked for, what failed and where roles went, each once */
@@ -133,6 +136,7 @@ struct history {
 	int64_t since;
 	bool is_summary;
 	struct summary summary;
+	struct role_names names;
 	int width; /* the length of the longest member name */
 	unsigned count;
 	struct cursor cursors[MEMBERS_MAX];
@@ -150,6 +154,7 @@ static void advance(struct history *history, struct cursor *cursor)
 		cursor->entry.time_ms =
 		    dates_find(&cursor->dates, &cursor->entry) - cursor->ahead_ms;
 		cursor->text = text;
+		(void)role_names_apply(&history->names, &cursor->entry);
 		/* Entries of commands do not prove that the role exists: a command is journaled
 		 * with whatever name was typed. */
 		history->has_role |= history->role != NULL &&
@@ -160,6 +165,40 @@ static void advance(struct history *history, struct cursor *cursor)
 		    journal_is_about(&cursor->entry, history->role, &cursor->is_known) &&
 		    cursor->entry.time_ms >= history->since;
 	}
+}
+
+/* Learns the names of the roles in a journal. Returns false if it has an id whose name was not
+ * known by that line. */
+static bool learn_names(struct history *history, const cJSON *document)
+{
+	struct journal_entry entry;
+	const cJSON *line = nullptr;
+	bool has_all = true;
+
+	cJSON_ArrayForEach(line, json_get(document, "lines"))
+	{
+		const char *text = cJSON_GetStringValue(line);
+
+		if (text == nullptr || !journal_decode(text, strlen(text), &entry))
+			continue;
+		role_names_learn(&history->names, &entry);
+		has_all &= role_names_apply(&history->names, &entry);
+	}
+	return has_all;
+}
+
+/* A role that only another member has ever had is named only in the journal of that member. */
+static void ask_for_names(struct history *history, const struct options *options)
+{
+	const struct gather_question question = {"history", "journal", nullptr,
+	                                         span_ms(NAMES_LIMIT_MS)};
+	[[gnu::cleanup(cleanup_gathered)]] struct gathered *found = nullptr;
+	struct error error;
+
+	if (gather_quietly(options->run_dir, &question, &found, &error) != CODE_OK)
+		return;
+	FOR_EACH (member, found->members)
+		(void)learn_names(history, member->document);
 }
 
 /* Adds a member's journal. `document` comes from journal_reader_document and is borrowed. */
@@ -298,6 +337,13 @@ static enum exit_code print_own(struct history *history, const struct options *o
 	const unsigned damaged = journal_reader_damaged(reader);
 
 	journal_reader_close(reader);
+	/* A name may come after its id, so only the second pass shows that one is missing. */
+	bool has_names = learn_names(history, document);
+
+	if (!has_names)
+		has_names = learn_names(history, document);
+	if (!has_names)
+		ask_for_names(history, options);
 	add_journal(history, NULL, document, 0);
 	const enum exit_code result = print_all(history, options);
 	if (damaged > 0)
@@ -349,12 +395,15 @@ static enum exit_code print_members(struct history *history, const struct option
 		if (!member->ok) {
 			(void)command_fail(options, "cannot get the journal from %s: %s",
 			                   member->name, text_or(member->error, "no answer"));
-		} else if (history->count < MEMBERS_MAX) {
+		} else {
 			complete(history, options, member);
-			add_journal(history, member->name, member->document,
-			            merge_ahead_ms(member));
+			(void)learn_names(history, member->document);
 		}
 	}
+	FOR_EACH (member, found->members)
+		if (member->ok && history->count < MEMBERS_MAX)
+			add_journal(history, member->name, member->document,
+			            merge_ahead_ms(member));
 	return print_all(history, options);
 }
 

@@ -5,16 +5,13 @@
  */
 #include "tools/history/merge.h"
 
-#include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "daemon/base/json.h"
 #include "daemon/io/wait.h"
 #include "daemon/journal/reader.h"
-#include "proto/base/count.h"
-#include "proto/base/setup.h"
+#include "tools/history/role_names.h"
 
 /* The error that a comparison of two clocks allows for, since times are rounded to milliseconds. */
 enum { ROUNDING_US = 2000 };
@@ -142,41 +139,14 @@ enum code entries_merge(struct entries *entries, const struct gathered_member *m
 	return code;
 }
 
-static void name_role(struct entries *entries, const char *name)
-{
-	char id[NAME_BYTES], text[NAME_BYTES + JOURNAL_TEXT_BYTES];
-	const size_t length = (size_t)snprintf(id, sizeof id, "role-%016" PRIx64, name_id(name));
-
-	for (size_t i = 0; i < entries->count; i++) {
-		struct journal_entry *entry = &entries->items[i];
-
-		if (strcmp(entry->role, id) != 0)
-			continue;
-		journal_set(entry->role, sizeof entry->role, name);
-		if (strncmp(entry->text, id, length) != 0)
-			continue;
-		(void)snprintf(text, sizeof text, "%s%s", entry->role, entry->text + length);
-		journal_set(entry->text, sizeof entry->text, text);
-	}
-}
-
 void entries_name_roles(struct entries *entries)
 {
-	/* Journals can name more roles than one configuration has, so the latest come first. */
-	const char *names[4 * ROLES_MAX];
-	size_t count = 0;
+	struct role_names names = {};
 
-	for (size_t i = entries->count; i > 0 && count < COUNT_OF(names); i--) {
-		const char *name = entries->items[i - 1].role;
-		size_t known = 0;
-
-		while (known < count && strcmp(names[known], name) != 0)
-			known++;
-		if (known < count || name[0] == '\0')
-			continue;
-		names[count++] = name;
-		name_role(entries, name);
-	}
+	for (size_t i = 0; i < entries->count; i++)
+		role_names_learn(&names, &entries->items[i]);
+	for (size_t i = 0; i < entries->count; i++)
+		(void)role_names_apply(&names, &entries->items[i]);
 }
 
 void entries_free(struct entries *entries)

@@ -156,6 +156,26 @@ def test_a_role_that_was_seen_before_its_name_is_listed_once(tmp_path):
     assert "+0 ms  w1  beta owns it\n" in failoverd("why", "db", *places).out
 
 
+@pytest.mark.ci
+def test_history_names_a_role_that_the_configuration_lacked(tmp_path):
+    db, other = "role-f9971db4de9ef9e6", "role-0123456789abcdef"
+    seen = {"event": "owner-seen", "epoch": 1001, "peer": "beta"}
+    write_journal(
+        tmp_path,
+        *(
+            {**seen, "role": role, "text": f"{role}: beta owns it"}
+            for role in (other, db, "db", db)
+        ),
+    )
+    places = "--state-dir", tmp_path, "--run-dir", tmp_path
+
+    def roles(*words):
+        return re.findall(r"(\S+): beta owns it", failoverd("history", *words, *places).out)
+
+    assert roles() == [other, "db", "db", "db"]
+    assert roles("db") == ["db", "db", "db"]
+
+
 # --- real daemons
 
 
