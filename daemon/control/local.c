@@ -73,11 +73,13 @@ static void handle_reload(const struct call *call)
 {
 	const char *refusal = call->daemon->hooks.replace(call->daemon->hooks.context);
 
-	if (refusal == nullptr)
+	if (refusal != nullptr)
+		control_refuse(call->client, refusal);
+	else if (strcmp(call->request->action, "reload-back") == 0)
+		control_done(call->client, "the daemon is switching");
+	else
 		control_done(call->client,
 		             "the daemon is switching to the installed binary and configuration");
-	else
-		control_refuse(call->client, refusal);
 }
 
 static void handle_rehearsed(const struct call *call)
@@ -103,6 +105,10 @@ const struct route local_routes[] = {
     {.name = "checking", .handle = handle_check},
     {.name = "recheck", .handle = handle_check},
     {.name = "reload-binary", .needs = NEEDS_ADMIN, .handle = handle_reload, .typed = "reload"},
+    {.name = "reload-back",
+     .needs = NEEDS_ADMIN,
+     .handle = handle_reload,
+     .typed = "reload back to the previous configuration"},
     {.name = "reload-refused", .needs = NEEDS_ADMIN, .handle = note_refused_reload},
     {.name = "rehearsed", .needs = NEEDS_ADMIN | NEEDS_ROLE, .handle = handle_rehearsed},
     {},

@@ -332,7 +332,7 @@ static enum code find_staged(const struct versions *versions, const char *digest
 /* Installs the new configuration file and reloads the daemon, unless another member has to switch
  * first. Restores the old file if the daemon refuses the new one. */
 static enum exit_code take_over(const struct options *options, const struct versions *versions,
-                                bool is_in_use, const char **answer)
+                                bool is_in_use, bool is_back, const char **answer)
 {
 	struct host *host = NULL;
 	struct reload_plan plan = {0};
@@ -359,7 +359,9 @@ static enum exit_code take_over(const struct options *options, const struct vers
 		result = fail(&error);
 	else if (result == EXIT_DONE) {
 		if (code == CODE_OK && (!plan.is_current || reload_was_refused(options)))
-			result = reload_run(options, EDIT_UNSAFE | EDIT_TOO_EARLY);
+			result =
+			    reload_run(options, EDIT_UNSAFE | EDIT_TOO_EARLY,
+			               is_back ? "a push has failed or was rolled back" : nullptr);
 		/* Keep the new file after EXIT_NOT_RUNNING too, which means that the daemon has
 		 * accepted the file but does not answer yet. */
 		const bool is_kept = result == EXIT_DONE || result == EXIT_NOT_RUNNING;
@@ -384,7 +386,7 @@ static enum exit_code switch_to(const struct options *options, const struct vers
 	    (is_in_use && versions_restrict(versions, &error) != CODE_OK))
 		return fail(&error);
 	struct config *undone = is_back ? config_keys_in_use(options) : NULL;
-	const enum exit_code result = take_over(options, versions, is_in_use, answer);
+	const enum exit_code result = take_over(options, versions, is_in_use, is_back, answer);
 	if (result == EXIT_DONE) {
 		file_remove(versions->staged);
 		config_keys_undo(options, undone, version);

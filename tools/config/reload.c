@@ -14,6 +14,7 @@
 #include <stdlib.h>
 #include <uv.h>
 
+#include "config/text.h"
 #include "config/value.h"
 #include "daemon/base/cleanup.h"
 #include "daemon/io/wait.h"
@@ -120,7 +121,22 @@ static enum exit_code wait_for_another(const struct options *options, double bef
 	return EXIT_NOT_RUNNING;
 }
 
-static enum exit_code replace(const struct options *options, struct accepted accepted)
+/* The daemon journals the request, so a return to the previous configuration brings its reason. */
+static enum code ask_to_switch(const struct options *options, const char *why_back, cJSON **answer,
+                               struct error *error)
+{
+	char reason[REQUEST_REASON_BYTES];
+	const struct control_request request = {.action = "reload-back", .reason = reason};
+
+	if (why_back == nullptr)
+		return ask(options, "reload-binary", answer, error);
+	(void)snprintf(reason, sizeof reason, "%s", why_back);
+	plain_make(reason); /* the cut may have split a character */
+	return client_query(options->run_dir, options->timeout, &request, answer, error);
+}
+
+static enum exit_code replace(const struct options *options, struct accepted accepted,
+                              const char *why_back)
 {
 	struct error error;
 	cJSON *answer = NULL;
@@ -136,7 +152,7 @@ static enum exit_code replace(const struct options *options, struct accepted acc
 		    options->run_dir, platform_elevation_advice());
 	/* During the switch, the units of both configurations are reserved. */
 	reserve_units_update(options->run_dir);
-	if (ask(options, "reload-binary", &answer, &error) != CODE_OK)
+	if (ask_to_switch(options, why_back, &answer, &error) != CODE_OK)
 		return client_failed("reload", &error);
 	enum exit_code result = client_print("reload", answer);
 
@@ -174,6 +190,7 @@ struct source {
 	bool ignores_edits;             /* the path may be that of the applied copy */
 	unsigned objections;            /* the EDIT_ bits of the objections to test for */
 	const struct version *on_trial; /* the text of an edit that is tried; may be nullptr */
+	const char *why_back;           /* as for reload_run */
 };
 
 /* Prints the plan and reloads. If no plan can be made the reload still proceeds, since the daemons
@@ -214,7 +231,8 @@ static enum exit_code plan_and_replace(const struct options *options, struct con
 		    options,
 		    (struct accepted){.digest = after->local_digest,
 		                      .stopped = plan.verdict.stopped,
-		                      .kept = source.ignores_edits ? after->local_digest : 0});
+		                      .kept = source.ignores_edits ? after->local_digest : 0},
+		    source.why_back);
 	reload_plan_clear(&plan);
 	return result;
 }
@@ -271,10 +289,10 @@ static enum exit_code reload_file(const struct options *options, struct source s
 	return report_refusal(open_and_replace(options, source));
 }
 
-enum exit_code reload_run(const struct options *options, unsigned objections)
+enum exit_code reload_run(const struct options *options, unsigned objections, const char *why_back)
 {
 	const enum exit_code result =
-	    reload_file(options, (struct source){.objections = objections});
+	    reload_file(options, (struct source){.objections = objections, .why_back = why_back});
 
 	if (result == EXIT_DONE && !options->dry_run)
 		applied_keep(options->config);
@@ -314,13 +332,14 @@ static bool restore_copy(const struct versions *versions, const struct version *
 	        file_rename(versions->previous, versions->applied, nullptr) == CODE_OK);
 }
 
-static bool go_back(const struct options *options, const struct trial *trial)
+static bool go_back(const struct options *options, const struct trial *trial, const char *why)
 {
 	struct options quiet = *options;
 	struct versions versions;
 	const struct source source = {.path = versions.applied,
 	                              .ignores_edits = true,
-	                              .objections = EDIT_UNSAFE | EDIT_TOO_EARLY};
+	                              .objections = EDIT_UNSAFE | EDIT_TOO_EARLY,
+	                              .why_back = why};
 
 	if (client_local_digest(options->run_dir, options->timeout, 0) !=
 	    version_local_meaning(&trial->after)) {
@@ -367,7 +386,7 @@ static enum exit_code reload_on_trial(const struct options *options, const struc
 	(void)fflush(stdout);
 	const bool is_verified = verification_wait(verification);
 
-	*has_switched = is_verified || !go_back(options, trial);
+	*has_switched = is_verified || !go_back(options, trial, verification_failure(verification));
 	if (*has_switched) {
 		/* The file may have been edited during the wait. */
 		if (version_read_meaning(options->config) ==
@@ -393,7 +412,7 @@ static enum exit_code reload_and_verify(const struct options *options, bool *has
 	if (option_is_set(options, &keep_config_option))
 		return report_refusal(reload_binary(options));
 	if (options->dry_run || options->force)
-		return reload_run(options, EDIT_OF_MEMBER);
+		return reload_run(options, EDIT_OF_MEMBER, nullptr);
 	[[gnu::cleanup(cleanup_memory)]] struct trial *trial = calloc(1, sizeof *trial);
 
 	if (trial == nullptr)
@@ -405,7 +424,7 @@ static enum exit_code reload_and_verify(const struct options *options, bool *has
 	/* Nothing is on trial if the file is unusable or in use, or if no daemon answers. */
 	if (edited == 0 ||
 	    client_local_digest(options->run_dir, options->timeout, edited) == edited)
-		return reload_run(options, EDIT_OF_MEMBER);
+		return reload_run(options, EDIT_OF_MEMBER, nullptr);
 	trial->has_before = applied_read(options, &trial->before);
 	return reload_on_trial(options, trial, has_switched);
 }

@@ -8,9 +8,9 @@
 #include "daemon/state/versions.h"
 
 /* Reloads the daemon, without verifying the roles. Prints the changes, or why the reload is
-refused.
- * `objections` has the EDIT_ bits of the objections to test for. */
-enum exit_code reload_run(const struct options *options, unsigned objections);
+ * refused. `objections` has the EDIT_ bits of the objections to test for. `why_back` tells the
+ * journal why the daemon returns to the previous configuration; otherwise it is nullptr. */
+enum exit_code reload_run(const struct options *options, unsigned objections, const char *why_back);
 /* Whether the daemon reports a refused file, which it does until the next reload. */
 bool reload_was_refused(const struct options *options);
 

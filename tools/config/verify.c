@@ -35,7 +35,8 @@ struct verification {
 	char ahead[NAMES_BYTES]; /* see verification_note_ahead */
 	const char *expected;    /* see verification_expect; may be nullptr */
 	struct buffer *problems;
-	bool has_failed; /* verification_wait_member has found a failure */
+	char failure[ERROR_TEXT_BYTES]; /* the first complaint */
+	bool has_failed;                /* verification_wait_member has found a failure */
 
 	/* The goals of the next wait. */
 	struct awaited goals[GOALS_MAX];
@@ -72,8 +73,10 @@ static bool is_excused(const struct verification *verification, const struct rol
 	       impact_is_broken(role_before(verification, role->name), node);
 }
 
-static void complain(const struct verification *verification, const char *text)
+static void complain(struct verification *verification, const char *text)
 {
+	if (verification->failure[0] == '\0')
+		(void)snprintf(verification->failure, sizeof verification->failure, "%s", text);
 	(void)fflush(stdout);
 	(void)command_fail(verification->options, "%s", text);
 	if (verification->problems != nullptr)
@@ -421,7 +424,7 @@ static void print_remarks(const struct verification *verification)
 
 /* A push has each member check the file first. After a reload, a node that lacks a unit or an
  * interface only leaves the role to others, and so no goal fails. */
-static bool is_still_fit(const struct verification *verification)
+static bool is_still_fit(struct verification *verification)
 {
 	[[gnu::cleanup(cleanup_status)]] struct status *status = nullptr;
 	const char *self = verification->status->self;
@@ -435,10 +438,11 @@ static bool is_still_fit(const struct verification *verification)
 		    !view_node(role_before(verification, role->name), self)->is_present ||
 		    is_excused(verification, role, self))
 			continue;
-		(void)fflush(stdout);
-		(void)command_fail(verification->options, "role %s cannot run on %s: %s",
-		                   role->name, self,
-		                   text_or(view_node(seen, self)->detail, "see the daemon's log"));
+		char text[ERROR_TEXT_BYTES];
+
+		(void)snprintf(text, sizeof text, "role %s cannot run on %s: %s", role->name, self,
+		               text_or(view_node(seen, self)->detail, "see the daemon's log"));
+		complain(verification, text);
 		return false;
 	}
 	return true;
@@ -474,6 +478,11 @@ bool verification_wait(struct verification *verification)
 	return true;
 }
 
+const char *verification_failure(const struct verification *verification)
+{
+	return verification->failure;
+}
+
 /* --- the way back */
 
 /* A role that the new version has removed counts as changed. */
@@ -491,6 +500,17 @@ static void clear_changed(const struct verification *verification)
 			clear_failures(verification, role->name);
 }
 
+/* The owner of a role that it no longer has looks for a successor before it stops the role. */
+static void add_taken_out(struct verification *verification)
+{
+	const char *node =
+	    verification->scope == VERIFY_MEMBER ? verification->status->self : nullptr;
+
+	for (uint8_t r = 0; r < verification->count; r++)
+		if (!role_before(verification, verification->roles[r].name)->configured)
+			(void)add_goal(verification, GOAL_DOWN, verification->roles[r].name, node);
+}
+
 bool verification_wait_restored(struct verification *verification)
 {
 	const struct status *status = verification->status;
@@ -505,6 +525,7 @@ bool verification_wait_restored(struct verification *verification)
 		if (was_changed(verification, role->name))
 			verification->clears_left[verification->goal_count - 1] = CLEARS_MAX;
 	}
+	add_taken_out(verification);
 	if (!require_added(verification))
 		return false;
 	clear_changed(verification);

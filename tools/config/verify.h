@@ -57,7 +57,10 @@ bool verification_has_failed(struct verification *verification);
  * roles that were down. Returns false if the change has to be undone: a role that was up is not, or
  * a new role has failed. */
 bool verification_wait(struct verification *verification);
+/* Returns the first failure that was printed, or "". The text is borrowed from `verification`. */
+const char *verification_failure(const struct verification *verification);
 
 /* Waits until the roles are up again after the return to the previous version, including the roles
- * that the new version had removed. Clears the failures that the new version has caused. */
+ * that the new version had removed, and until the roles that it had added are down. Clears the
+ * failures that the new version has caused. */
 bool verification_wait_restored(struct verification *verification);

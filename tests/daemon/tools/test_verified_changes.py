@@ -146,7 +146,7 @@ def test_a_signal_goes_back_too_and_the_status_says_so(hosts):
     before = in_use(alpha)
     mistype(hosts, alpha)
     alpha.process.send_signal(signal.SIGHUP)
-    until(lambda: "SIGHUP" in refusals(hosts.beta), "the other members show the problem")
+    until(lambda: "SIGHUP" in refusals(hosts.beta), "the other members show the risk")
     assert "role web failed on alpha: resource app" in alpha.log
     assert_has_gone_back(hosts, alpha.log, before)
 
@@ -312,6 +312,44 @@ def test_a_role_that_is_added_with_a_mistake_is_taken_out_again(hosts, way):
     assert "role mail failed on " in text and "resource mta" in text
     assert_has_gone_back(hosts, text, before)
     assert hosts.is_undisturbed()
+
+
+def go_back_from_mail(hosts, way):
+    alpha = hosts.start().alpha
+    hosts.edit(alpha, add_mail("/bin/sleep --mistyped"))
+    return hosts.push(REFUSED) if way == "push" else reload(alpha, expected=REFUSED)
+
+
+def history(member, *words):
+    return said(member.command("history", *words, *member.options("state-dir", "run-dir")))
+
+
+@pytest.mark.parametrize("nodes", ["alpha", "beta", "alpha, beta"])
+@pytest.mark.parametrize("mistake", ["mail", "web"])
+def test_no_member_shows_a_role_that_was_taken_out_again(hosts, nodes, mistake):
+    alpha = hosts.start().alpha
+    if mistake == "mail":
+        hosts.edit(alpha, add_mail("/bin/sleep --mistyped", nodes))
+    else:
+        late = (hosts.app, '/bin/sh -c "sleep 2; exit 7"')
+        hosts.edit(alpha, late, add_mail("/bin/sleep 1001", nodes))
+    hosts.push(REFUSED)
+    shown = {member.name: member.status()["roles"][1:] for member in hosts.cluster.members}
+    assert not any(shown.values()), [
+        (name, one["name"], one["owner"], one["claim"], one["vote"], one["summary"])
+        for name, roles in shown.items()
+        for one in roles
+    ]
+
+
+@pytest.mark.parametrize("way, why", [("push", "push"), ("reload", "role mail failed on alpha")])
+def test_the_history_tells_of_a_role_that_was_taken_out_again(hosts, way, why):
+    go_back_from_mail(hosts, way)
+    for text in history(hosts.alpha), history(hosts.beta, "--all"):
+        assert re.search(f"back to the previous configuration: .*{why}", text), text
+    for member in hosts.cluster.members:
+        for text in history(member), history(member, "--all", "--verbose"):
+            assert "mail: " in text and not re.search("role-[0-9a-f]{16}", text), text
 
 
 def test_a_push_keeps_a_new_role_that_no_node_can_take_yet(hosts):
