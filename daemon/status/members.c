@@ -366,6 +366,25 @@ static void add_version_and_clock(cJSON *json, const struct hosts *hosts, uint8_
 		json_null(json, "clock_off_ms");
 }
 
+static void add_blocks(cJSON *to, const struct status_sources *from, uint8_t member,
+                       struct member_facts facts, struct instant now)
+{
+	if (from->is_overview)
+		return;
+	cJSON *json = cJSON_AddObjectToObject(to, "blocked");
+
+	/* Only the roles of a paused node matter, and a role's view is costly. */
+	for (uint8_t r = 0; facts.is_paused && r < from->config->setup.role_count; r++) {
+		struct role_view role;
+
+		member_view_role(from->member, r, now, &role);
+		facts.owns_roles |= role.owner == member;
+	}
+	for (unsigned command = 0; command < MEMBER_COMMANDS; command++)
+		json_text(json, member_command_word(command),
+		          summary_of_member_block(&facts, command), true);
+}
+
 static void add_member(cJSON *list, const struct status_health *health,
                        const struct status_sources *from, uint8_t member, struct instant now)
 {
@@ -387,6 +406,11 @@ static void add_member(cJSON *list, const struct status_health *health,
 	json_bool(json, "votes_in_file", setup->members[member].votes);
 	(void)cJSON_AddStringToObject(json, "state", contact_word(contact));
 	health_add_summary(json, "summary", &summary);
+	add_blocks(json, from, member,
+	           (struct member_facts){.is_node = setup->members[member].is_node,
+	                                 .is_reachable = is_self || contact == CONTACT_UP,
+	                                 .is_paused = view.paused},
+	           now);
 	json_ms_if(json, "age_ms", view.age, view.ever && !is_self);
 	json_number(json, "incarnation", view.incarnation);
 	json_bool(json, "paused", view.paused);

@@ -5,6 +5,7 @@
 #include "daemon/base/json.h"
 #include "daemon/status/sections.h"
 #include "daemon/status/status.h"
+#include "proto/base/count.h"
 
 uint8_t status_stopping_on(const struct status_sources *from, const struct role_view *view)
 {
@@ -70,6 +71,31 @@ static void add_blocks(cJSON *to, const struct role_facts *facts)
 	}
 }
 
+static void add_resource_blocks(cJSON *role, const struct setup *setup)
+{
+	static const enum role_command commands[] = {ROLE_COMMAND_RESTART,
+	                                             ROLE_COMMAND_MAINTENANCE};
+	const cJSON *of_role = json_get(role, "blocked");
+	cJSON *resource = nullptr;
+
+	cJSON_ArrayForEach(resource, json_get(role, "resources"))
+	{
+		const uint8_t same =
+		    setup_role_of(setup, name_id(json_string(resource, "name", "")));
+		const bool is_hidden = same < setup->role_count && !setup->roles[same].forgotten;
+		cJSON *json = cJSON_AddObjectToObject(resource, "blocked");
+
+		for (size_t i = 0; i < COUNT_OF(commands); i++) {
+			const char *word = role_command_word(commands[i]);
+
+			json_text(
+			    json, word,
+			    summary_of_resource_block(is_hidden, json_string(of_role, word, "")),
+			    true);
+		}
+	}
+}
+
 void status_role_summary(cJSON *to, const struct role_scene *scene)
 {
 	const struct status_sources *from = scene->from;
@@ -110,4 +136,5 @@ void status_role_summary(cJSON *to, const struct role_scene *scene)
 		return;
 	json_number(to, "urgency", summary_urgency(summary.severity, parts));
 	add_blocks(to, &facts);
+	add_resource_blocks(to, setup);
 }

@@ -116,6 +116,8 @@ static void add_self(cJSON *json, const struct status_health *health,
 	json_ms(json, "abstains_ms", view.abstains_for);
 	json_bool(json, "paused", view.paused);
 	json_bool(json, "file_voters_differ", view.file_voters_differ);
+	json_text(cJSON_AddObjectToObject(json, "blocked"), "add_role",
+	          summary_of_addition_block(view.quorum), true);
 	add_timing(json, from, now);
 	add_disarmed(json, health, &from->config->setup, &view);
 	judge_quorum(health, &from->config->setup, &view);

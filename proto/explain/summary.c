@@ -162,6 +162,8 @@ struct summary summary_of_role(const struct role_facts *facts)
 	return choose(rows, parts, COUNT_OF(parts));
 }
 
+static constexpr char NO_QUORUM[] = "this member has no quorum";
+
 const char *role_command_word(enum role_command command)
 {
 	static const char *const words[ROLE_COMMANDS] = {
@@ -188,7 +190,7 @@ void summary_of_block(const struct role_facts *facts, enum role_command command,
 		bool holds;
 		const char *text;
 	} rows[] = {
-	    {needs_quorum && !facts->has_quorum, "this member has no quorum"},
+	    {needs_quorum && !facts->has_quorum, NO_QUORUM},
 	    {is_move && has(facts->leader), "it moves only with role {leader}"},
 	    {is_move && !facts->has_other_node, "it has no other node"},
 	    {needs_owner && facts->is_stopped, "it is stopped"},
@@ -205,6 +207,48 @@ void summary_of_block(const struct role_facts *facts, enum role_command command,
 		i++;
 	out[0] = '\0';
 	template_expand(rows[i].text, parts, COUNT_OF(parts), out, SUMMARY_TEXT_BYTES);
+}
+
+const char *summary_of_resource_block(bool has_name_of_role, const char *role_block)
+{
+	return has_name_of_role ? "the command would act on the role of this name" : role_block;
+}
+
+const char *summary_of_addition_block(bool has_quorum)
+{
+	return has_quorum ? "" : NO_QUORUM;
+}
+
+const char *member_command_word(enum member_command command)
+{
+	static const char *const words[MEMBER_COMMANDS] = {
+	    [MEMBER_COMMAND_DRAIN] = "drain",
+	    [MEMBER_COMMAND_RESUME] = "resume",
+	    [MEMBER_COMMAND_WHAT_IF] = "what_if",
+	};
+	return words[command];
+}
+
+/* A paused node keeps the roles that were not moved away, and can be drained again. */
+const char *summary_of_member_block(const struct member_facts *facts, enum member_command command)
+{
+	if (command != MEMBER_COMMAND_WHAT_IF && !facts->is_node)
+		return "it is a witness";
+	if (!facts->is_reachable)
+		return "it is not reachable";
+	if (command == MEMBER_COMMAND_DRAIN && facts->is_paused && !facts->owns_roles)
+		return "it is already drained";
+	return command == MEMBER_COMMAND_RESUME && !facts->is_paused ? "it is not paused" : "";
+}
+
+/* Without a recorded cause, nobody knows whether the outage was planned. */
+enum severity summary_of_outage(const struct outage_facts *facts)
+{
+	if (facts->is_planned)
+		return SEVERITY_PLANNED;
+	if (facts->is_uncertain)
+		return SEVERITY_RISK;
+	return facts->is_recorded ? SEVERITY_PROBLEM : SEVERITY_NEUTRAL;
 }
 
 struct summary summary_of_standby(const struct standby_facts *facts)

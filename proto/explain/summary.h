@@ -77,6 +77,28 @@ struct summary summary_of_role(const struct role_facts *facts);
 void summary_of_block(const struct role_facts *facts, enum role_command command,
                       char out[SUMMARY_TEXT_BYTES]);
 
+/* Each of these returns a static clause that says why a command is not possible now, or "". */
+/* `role_block` is the answer of summary_of_block for the resource's role, and may be returned. */
+const char *summary_of_resource_block(bool has_name_of_role, const char *role_block);
+const char *summary_of_addition_block(bool has_quorum);
+
+enum member_command { MEMBER_COMMAND_DRAIN, MEMBER_COMMAND_RESUME, MEMBER_COMMAND_WHAT_IF };
+enum { MEMBER_COMMANDS = MEMBER_COMMAND_WHAT_IF + 1 };
+
+struct member_facts {
+	bool is_node, is_reachable, is_paused, owns_roles;
+};
+
+const char *member_command_word(enum member_command command);
+const char *summary_of_member_block(const struct member_facts *facts, enum member_command command);
+
+struct outage_facts {
+	bool is_planned, is_recorded;
+	bool is_uncertain; /* it has not ended here, but the others may run the role */
+};
+
+enum severity summary_of_outage(const struct outage_facts *facts);
+
 struct standby_facts {
 	const char *ready;   /* the nodes that could take over: "beta, gamma" */
 	const char *unready; /* the others, each with its reason */

@@ -464,6 +464,11 @@ void why_describe(const struct incident *incident, const struct why_query *query
 	why->is_planned = account.is_planned;
 	why->code = account.code;
 	why->is_doubtful = has_stayed(incident, query);
+	why->is_uncertain = why->ended_ms == 0 && query->is_owner_unknown;
+	why->severity =
+	    summary_of_outage(&(struct outage_facts){.is_planned = why->is_planned,
+	                                             .is_recorded = why->code != CAUSE_UNKNOWN,
+	                                             .is_uncertain = why->is_uncertain});
 }
 
 bool why_explain(const struct journal_entry *entries, size_t count, const struct why_query *query,

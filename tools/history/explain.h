@@ -7,6 +7,7 @@
 
 #include <stddef.h>
 
+#include "proto/explain/summary.h"
 #include "tools/history/outage.h"
 
 enum { STEPS_MAX = 200 };
@@ -30,6 +31,7 @@ struct why_query {
 	bool is_majority;  /* most members have sent their journals, so no owner is overlooked */
 	const char *owner; /* the node on which the status shows the role up, or NULL */
 	bool is_unheard;   /* only the passive witness shows `owner` as the owner */
+	bool is_owner_unknown; /* `self` knows of no owner, and has no quorum */
 };
 
 /* The explanation of an outage. A sentence that does not apply is "". */
@@ -45,6 +47,8 @@ struct why {
 	int64_t ended_ms; /* when the outage ended, in ms since 1970; 0 while the role is down */
 	enum cause_code code; /* CAUSE_UNKNOWN if no cause is recorded */
 	bool is_planned;
+	bool is_uncertain; /* as in struct outage_facts */
+	enum severity severity;
 	bool is_doubtful; /* the owner is only unreachable, so there may have been no outage */
 };
 

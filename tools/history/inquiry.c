@@ -114,6 +114,7 @@ struct status *inquiry_status(const struct inquiry *inquiry, const char *member)
 
 void inquiry_note_owner(struct why_query *query, const struct status_role *role)
 {
+	query->is_owner_unknown = role->owner_unknown;
 	query->is_unheard = role->phase == STATUS_ROLE_PHASE_UNKNOWN;
 	query->owner =
 	    query->is_unheard || role->phase == STATUS_ROLE_PHASE_UP ? role->owner : NULL;
@@ -145,7 +146,9 @@ cJSON *inquiry_outage_json(const struct why *why)
 	(void)cJSON_AddStringToObject(json, "role", why->role);
 	json_number(json, "began_ms", (uint64_t)why->time_ms);
 	json_number_if(json, "ended_ms", (uint64_t)why->ended_ms, why->ended_ms != 0);
+	json_bool(json, "uncertain", why->is_uncertain);
 	json_bool(json, "planned", why->is_planned);
+	(void)cJSON_AddStringToObject(json, "severity", severity_word(why->severity));
 	(void)cJSON_AddStringToObject(json, "reason", cause_row(why->code)->word);
 	json_bool(json, "recorded", why->code != CAUSE_UNKNOWN);
 	json_bool(json, "first_start", why->from[0] == '\0');

@@ -153,8 +153,10 @@ static void print_outage(const struct outage_list_outage *outage, const struct p
 		paint_text(paint, "0ms\n");
 	else
 		paint_text(paint, "%s\n", span_string_rounded(span_ms(ended_ms - began_ms)).text);
-	paint_sentence(paint, outage->recorded && !outage->planned ? PAINT_WARN : PAINT_PLAIN, ' ',
-	               outage->cause);
+	const bool is_trouble = strcmp(outage->severity, severity_word(SEVERITY_PROBLEM)) == 0 ||
+	                        strcmp(outage->severity, severity_word(SEVERITY_RISK)) == 0;
+
+	paint_sentence(paint, is_trouble ? PAINT_WARN : PAINT_PLAIN, ' ', outage->cause);
 }
 
 static enum exit_code list_all(const struct options *options, struct inquiry *inquiry,

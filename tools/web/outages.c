@@ -45,7 +45,7 @@ struct outages {
  * whose journals are available. */
 static void summarize(const struct status *status, struct buffer *out)
 {
-	buffer_add(out, "%.0f", status->incarnation);
+	buffer_add(out, "%.0f %d", status->incarnation, status->quorum.seen);
 	FOR_EACH (member, status->members)
 		buffer_add(out, " %s", member->state_text);
 	FOR_EACH (role, status->roles) {

@@ -4,6 +4,7 @@ browser takes long to start, so all tests share one. The pictures are left in th
 for people to look at."""
 
 import contextlib
+import json
 import os
 import re
 import signal
@@ -242,6 +243,57 @@ def test_an_action_that_is_not_possible_stays_in_the_menu_and_says_why(cluster, 
     cluster.w1.end()
     admin.sees("header", "1 of 3 voters")
     assert set(admin.actions(WEB).values()) == {"This member has no quorum"}
+
+
+def test_the_daemon_says_what_is_possible_for_members_resources_and_the_cluster(
+    cluster, console_of
+):
+    cluster.config.write_text(
+        cluster.configuration
+        + f"[role mail]\nnodes = alpha\nresources = mail\n[resource mail]\n{SLEEP}"
+    )
+    alpha, beta = cluster.start().owned("alpha").all_ready().nodes
+    admin = console_of(alpha)
+    admin.sees("#verdict", "Healthy")
+    assert admin.actions(ALPHA) == {"drain": None, "resume": "It is not paused", "what-if": None}
+    assert admin.actions("[data-member=w1]")["drain"] == "It is a witness"
+    admin.page.click("[data-role=mail] .expander")
+    assert admin.actions("[data-role=mail] .lines") == dict.fromkeys(
+        ["restart", "maintenance"], "The command would act on the role of this name"
+    )
+    assert alpha.status()["blocked"] == {"add_role": None}
+
+    must(beta, "drain", "beta")
+    admin.sees("#verdict", "Planned work")
+    assert admin.actions("[data-member=beta]")["drain"] == "It is already drained"
+
+    beta.end()
+    cluster.w1.end()
+    admin.sees("header", "1 of 3 voters")
+    assert set(admin.actions("[data-member=beta]").values()) == {"It is not reachable"}
+    assert alpha.status()["blocked"] == {"add_role": "this member has no quorum"}
+    assert list(admin.actions("header")) == ["check", "what-if", "maintenance"]
+    must(alpha, "maintenance", "--cluster")
+
+
+def test_an_outage_has_the_severity_that_why_gives_it(cluster, console_of):
+    alpha, beta = cluster.start().owned("alpha").all_ready().nodes
+    admin = console_of(cluster.w1)
+
+    def assert_last(severity, tone, text):
+        admin.sees(f".outage[data-tone={tone}]", text)
+        told = cluster.w1.command(
+            "why", "web", "--json", *cluster.w1.options("state-dir", "run-dir")
+        )
+        assert json.loads(told.stdout)["severity"] == severity
+
+    must(alpha, "move", "web", "beta", "--wait")
+    assert_last("planned", "info", "it was moved")
+    must(alpha, "maintenance", "--cluster")
+    beta.kill()
+    assert_last("problem", "bad", "not over")
+    alpha.kill()
+    assert_last("risk", "warn", "not known here")
 
 
 # --- many roles

@@ -1,22 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
-// The actions that the page offers. Each is one command of failoverd(8), and these tables only
-// decide where it is offered: the command itself refuses what is not allowed or not safe.
+// The actions that the page offers. Each is one command of failoverd(8). The status says in its
+// `blocked` objects what is possible, and these tables only decide how that is shown: of two opposite
+// actions, such as Start and Stop, a menu has the one that would change something.
 //
 // An action has a `name`, a `verb` for its buttons, and these functions of its subject, which is a
-// role, a resource, a member or the status: `applies`, `title`, optionally `fields` and a `preface`
+// role, a resource, a member or the status: `title`, optionally `applies`, `fields` and a `preface`
 // to its dry run, and `words`, which also gets the values of the fields.
 // Where `blocked` returns a reason, the menu shows the action with that reason, but disabled.
 // An action with `isQuery` changes nothing, and runs at once.
 // Any other runs with --dry-run first, and with --wait afterwards if it `waits`.
 // Where `question` returns a text for those values, that text takes the place of the dry run.
 
-function offered(actions, subject) {
-	const isAllowed = state.canAct && state.connection === "live";
-	return isAllowed ? actions.filter(action => action.applies(subject)) : [];
+function applies(action, subject) {
+	return action.applies?.(subject) ?? true;
 }
 
-function hasQuorum() {
-	return state.status.quorum.seen;
+function offered(actions, subject) {
+	const isAllowed = state.canAct && state.connection === "live";
+	return isAllowed ? actions.filter(action => applies(action, subject)) : [];
 }
 
 function option(name, value) {
@@ -25,12 +26,12 @@ function option(name, value) {
 
 // --- maintenance of a role, a resource or the cluster
 
-function maintenanceActions({ isActive, canBegin, blocked, word, name }) {
+function maintenanceActions({ isActive, isListed = () => true, blocked, word, name }) {
 	const lengths = [["10m", "10 minutes"], ["30m", "30 minutes"], ["1h", "1 hour"],
 		["4h", "4 hours"]];
 	return [{
 		name: "maintenance", verb: "Begin maintenance",
-		applies: subject => !isActive(subject) && canBegin(subject), blocked,
+		applies: subject => !isActive(subject) && isListed(subject), blocked,
 		title: subject => `Begin a maintenance of ${name(subject)}`,
 		fields: () => [
 			{ name: "length", title: "For", value: "30m",
@@ -45,17 +46,19 @@ function maintenanceActions({ isActive, canBegin, blocked, word, name }) {
 	}];
 }
 
-function ownMaintenanceActions(canBegin, blocked) {
+function ownMaintenanceActions(isListed) {
 	return maintenanceActions({
-		isActive: subject => subject.maintenance_ms !== null, canBegin, blocked,
+		isActive: subject => subject.maintenance_ms !== null, isListed,
+		blocked: subject => subject.blocked.maintenance,
 		word: subject => subject.name, name: subject => subject.name,
 	});
 }
 
 // An action whose command takes nothing but the name of its subject.
-function simpleAction(name, verb, applies, more) {
+function simpleAction(name, verb, more) {
 	return {
-		name, verb, applies, title: subject => `${verb} ${subject.name}`,
+		name, verb, title: subject => `${verb} ${subject.name}`,
+		blocked: subject => subject.blocked[name],
 		words: subject => [name, subject.name], ...more,
 	};
 }
@@ -84,36 +87,27 @@ function isWanted(role) {
 }
 
 const ROLE_ACTIONS = [
-	simpleAction("move", "Move", () => true, {
-		blocked: role => role.blocked.move, waits: true, fields: role => [targetField(role)],
+	simpleAction("move", "Move", {
+		waits: true, fields: role => [targetField(role)],
 		preface: () => "These roles would stop, and start again on these nodes",
 		words: (role, { target }) => ["move", role.name, target],
 	}),
-	simpleAction("start", "Start", role => !isWanted(role),
-		{ blocked: role => role.blocked.start, waits: true }),
-	simpleAction("restart", "Restart", isWanted, { blocked: role => role.blocked.restart }),
-	simpleAction("clear", "Clear failures", role => !role.blocked.clear,
-		{ title: role => `Clear the failures of ${role.name}` }),
-	...ownMaintenanceActions(isWanted, role => role.blocked.maintenance),
-	simpleAction("stop", "Stop", isWanted,
-		{ blocked: role => role.blocked.stop, waits: true, isDanger: true }),
+	simpleAction("start", "Start", { applies: role => !isWanted(role), waits: true }),
+	simpleAction("restart", "Restart", { applies: isWanted }),
+	simpleAction("clear", "Clear failures", {
+		applies: role => !role.blocked.clear, title: role => `Clear the failures of ${role.name}`,
+	}),
+	...ownMaintenanceActions(isWanted),
+	simpleAction("stop", "Stop", { applies: isWanted, waits: true, isDanger: true }),
 ];
 
-// A role hides a resource of the same name from the commands.
-function isOperable(resource) {
-	return isWanted(resource.role) && !knownRoles().some(role => role.name === resource.name);
-}
-
-const RESOURCE_ACTIONS = [
-	simpleAction("restart", "Restart", isOperable, { blocked: one => one.role.blocked.restart }),
-	...ownMaintenanceActions(isOperable, one => one.role.blocked.maintenance),
-];
+const RESOURCE_ACTIONS = [simpleAction("restart", "Restart"), ...ownMaintenanceActions()];
 
 // --- members and the cluster
 
-function whatIfAction(verb, applies, chosenOf) {
+function whatIfAction(verb, chosenOf, blocked) {
 	return {
-		name: "what-if", verb, applies, isQuery: true, title: () => "What if members failed?",
+		name: "what-if", verb, blocked, isQuery: true, title: () => "What if members failed?",
 		fields: subject => [{
 			name: "members", title: "Failing members", value: chosenOf(subject),
 			boxes: state.status.members.map(member => member.name),
@@ -126,25 +120,19 @@ function ownsRoles(member) {
 	return knownRoles().some(role => role.owner === member.name);
 }
 
-// A paused node keeps the roles that were not moved away, and can be drained again.
-function canDrain(member) {
-	return member.kind === "node" && isReachable(member) &&
-		(!member.paused || ownsRoles(member));
-}
-
 const MEMBER_ACTIONS = [
-	simpleAction("drain", "Drain", canDrain, {
+	simpleAction("drain", "Drain", {
 		preface: member => `${member.name} would be paused` +
 			(ownsRoles(member) ? ", and its roles would go to these nodes" : ""),
 	}),
-	simpleAction("resume", "Resume", member => member.paused && isReachable(member), {
+	simpleAction("resume", "Resume", {
 		fields: () => [{ name: "roles", title: "Roles", value: "stay", choices: [
 			{ value: "stay", text: "Move back only roles with failback" },
 			{ value: "return", text: "Move back all roles that prefer this node" }] }],
 		words: (member, { roles }) =>
 			["resume", member.name, ...roles === "return" ? ["--failback"] : []],
 	}),
-	whatIfAction("What if it failed?", isReachable, member => [member.name]),
+	whatIfAction("What if it failed?", member => [member.name], member => member.blocked.what_if),
 ];
 
 // Commands are not accepted over the network, so each member has to be reached in another way.
@@ -158,7 +146,8 @@ function reachChoices() {
 }
 
 const ADD_ROLE = {
-	name: "add-role", verb: "Add role", isPrimary: true, applies: hasQuorum,
+	name: "add-role", verb: "Add role", isPrimary: true,
+	applies: status => !status.blocked.add_role,
 	title: () => "Add a generic service role",
 	fields: status => {
 		const nodes = status.members.filter(one => one.kind === "node").map(one => one.name)
@@ -191,12 +180,12 @@ const ADD_ROLE = {
 
 const CLUSTER_ACTIONS = [
 	{
-		name: "check", verb: "Check all", applies: () => true, isQuery: true,
+		name: "check", verb: "Check all", isQuery: true,
 		title: () => "Check all members", words: () => ["check", "--all"],
 	},
-	whatIfAction("What if", () => true, () => []),
+	whatIfAction("What if", () => []),
 	...maintenanceActions({
-		isActive: status => status.maintenance !== null, canBegin: hasQuorum,
+		isActive: status => status.maintenance !== null,
 		word: () => "--cluster", name: () => "the whole cluster",
 	}),
 	ADD_ROLE,

@@ -86,7 +86,7 @@ function refresh(dialog) {
 	if (!subject)
 		return false;
 	Object.assign(dialog, { subject, fields: dialog.action.fields?.(subject) || [] });
-	if (!dialog.action.applies(subject) || dialog.action.blocked?.(subject))
+	if (!applies(dialog.action, subject) || dialog.action.blocked?.(subject))
 		return false;
 	return dialog.fields.every(({ name, choices }) =>
 		!choices || choices.some(one => one.value === dialog.values[name] && !one.isDisabled));

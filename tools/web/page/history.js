@@ -10,19 +10,6 @@ function outageName(outage) {
 	return `outage ${outage.role} ${outage.from} ${Math.round(outage.began_ms / 1000)}`;
 }
 
-// A member without a quorum cannot tell whether the others still run the role.
-function isUncertain(outage) {
-	return outage.ended_ms === null &&
-		knownRoles().some(role => role.name === outage.role && role.owner_unknown);
-}
-
-// Without a recorded cause, nobody knows whether the outage was planned.
-function outageTone(outage) {
-	if (outage.recorded === false && !outage.planned && !isUncertain(outage))
-		return "soft";
-	return outage.planned ? "info" : isUncertain(outage) ? "warn" : "bad";
-}
-
 // Draws one lane for each role. The last lane takes all roles for which no lane is left.
 function viewLanes(outages, start, end) {
 	const roles = [...new Set(outages.map(outage => outage.role))];
@@ -33,7 +20,7 @@ function viewLanes(outages, start, end) {
 			outages.filter(outage => !own.includes(outage.role))]);
 	const percent = ms => `${Math.max(ms / (end - start) * 100, 0.01).toFixed(2)}%`;
 	const mark = outage => h("rect", {
-		key: outageName(outage), class: outageTone(outage), y: "2", height: "12",
+		key: outageName(outage), class: TONES[outage.severity], y: "2", height: "12",
 		x: percent(outage.began_ms - start),
 		width: percent((outage.ended_ms ?? end) - Math.max(outage.began_ms, start)),
 		onclick: () => {
@@ -65,12 +52,12 @@ function viewOutage(outage) {
 	const name = outageName(outage);
 	// The journals take a moment longer than the status.
 	const isUp = knownRoles().some(role => role.name === outage.role && role.phase === "up");
-	const open = isUp ? "just ended" : isUncertain(outage) ? "not known here" : "not over";
+	const open = isUp ? "just ended" : outage.uncertain ? "not known here" : "not over";
 	const length = outage.ended_ms === null ? open : duration(outage.ended_ms - outage.began_ms);
-	return h("li.outage", { key: name, id: name, "data-tone": outageTone(outage) },
+	return h("li.outage", { key: name, id: name, "data-tone": TONES[outage.severity] },
 		expander(name, h("time", null, moment(outage.began_ms)),
 			h("span.cause", null, outage.cause),
-			label(outageTone(outage), outage.planned ? `planned, ${length}` : length)),
+			label(TONES[outage.severity], outage.planned ? `planned, ${length}` : length)),
 		state.opened.has(name) && viewWhy(outage));
 }
 
