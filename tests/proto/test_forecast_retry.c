@@ -9,7 +9,8 @@
 #include "tests/proto/cluster.h"
 #include "tests/suite.h"
 
-enum { ALPHA, BETA, WITNESS, FAILURES = 4 };
+enum { ALPHA, BETA, WITNESS };
+constexpr int FAILURES = 4;
 
 static uint8_t await_owner(struct cluster *c)
 {
