@@ -141,6 +141,7 @@ static const struct sentence {
     [REASON_FAILED] = {"failed on ", ""},
     [REASON_ELSEWHERE] = {"did not start on its target; node ", " owns it now"},
     [REASON_STOPPED] = {"is stopped", nullptr},
+    [REASON_LEADER] = {"must run with a role that is stopped: start that role", nullptr},
     [REASON_STARTED] = {"was started again by another command", nullptr},
     [REASON_UNSEEDED] = {"is down until `failoverd seed` names its initial data", nullptr},
     [REASON_COPY] = {"waits for the copy of its data on ", ""},

@@ -87,6 +87,9 @@ struct goal_progress judge_up(const struct judge *judge)
 
 	if (!is_wanted_so(judge, WANTED_STARTED, &progress))
 		return progress;
+	/* The start of the leader may be on its way to this member, so the goal stays pending. */
+	if (judge_is_stopped(judge))
+		return judge_say(judge, PROGRESS_PENDING, REASON_LEADER, NO_MEMBER);
 	progress = judge_service(judge);
 	if (set_has(goal->excused, judge->view.owner))
 		progress = judge_say(judge, PROGRESS_PENDING, REASON_OWNED, judge->view.owner);

@@ -52,6 +52,7 @@ enum progress_reason {
 	REASON_FAILED,     /* the role or a critical resource has failed on the node */
 	REASON_ELSEWHERE,  /* the node has acquired the role, in place of the goal's node */
 	REASON_STOPPED,    /* an operator has stopped the role, or a role that it follows */
+	REASON_LEADER,     /* an operator has stopped a role that this one follows */
 	REASON_STARTED,    /* an operator has started the role again */
 	REASON_UNSEEDED,
 	/* the node's data copy, or without a node too many copies, are not as needed */

@@ -148,7 +148,9 @@ static enum code explain(const struct client *client, struct error *error)
 	    client->failed == UV_EPIPE)
 		return error_set(
 		    error, CODE_NOT_FOUND,
-		    "the daemon closed the connection: it is shutting down or too busy");
+		    "the daemon closed the connection: it is shutting down, its worker is being "
+		    "replaced, or it is too busy; a command that it had received may still be "
+		    "carried out");
 	if (client->failed == UV_ENOBUFS)
 		return error_set(error, CODE_TOO_LARGE, "the daemon's response is too long");
 	return error_set(error, CODE_SYSTEM, "%s: %s", client->path, uv_strerror(client->failed));

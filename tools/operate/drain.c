@@ -156,18 +156,6 @@ static enum exit_code move_all(const struct options *options, const struct what_
 	return result;
 }
 
-/* The node is about to be shut down, so its roles have to prove themselves elsewhere first. */
-static enum exit_code confirm_all(const struct options *options, const struct what_if *plan,
-                                  struct instant since)
-{
-	enum exit_code result = EXIT_DONE;
-
-	FOR_EACH (role, plan->roles)
-		if (result == EXIT_DONE && text_is_set(role->next) && procedure_moves(role))
-			result = procedure_confirm(options, role->name, since, WATCH_UNTIL_SETTLED);
-	return result;
-}
-
 /* Moves a role back to the node that it had in `before`, the status at the start of the drain. */
 static void return_role(const struct options *options, const struct what_if_role *role,
                         const struct status *before)
@@ -222,8 +210,11 @@ static enum exit_code carry_out(struct procedure *procedure, const struct option
 		result = plan_again(procedure, options);
 	if (result == EXIT_DONE)
 		result = move_all(options, procedure->plan, &tried);
+	/* The node is about to be shut down, so its roles have to prove themselves elsewhere. */
 	if (result == EXIT_DONE)
-		result = confirm_all(options, procedure->plan, began);
+		result = procedure_confirm(
+		    options, (struct procedure_started){.plan = procedure->plan, .since = began},
+		    WATCH_UNTIL_SETTLED);
 	if (result != EXIT_DONE && !was_paused)
 		undo(options, procedure->plan, tried, before);
 	return result;

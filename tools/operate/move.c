@@ -132,6 +132,23 @@ static enum exit_code announce(struct procedure *procedure, const struct options
 	return result;
 }
 
+/* The cluster carries an accepted move out even if the local worker dies. The next worker knows
+ * nothing of the command, but can say whether the role has arrived. */
+static enum exit_code await_arrival(struct move *move)
+{
+	const char *origin = procedure_role(&move->procedure)->owner;
+	const enum exit_code result =
+	    procedure_await(move->options, (struct awaited){.kind = GOAL_UP,
+	                                                    .role = move->order->role,
+	                                                    .node = move->target,
+	                                                    .excused = origin,
+	                                                    .since = move->began});
+
+	if (result == EXIT_DONE)
+		print_phase(move, "up: ", move->order->role);
+	return result;
+}
+
 /* Asks for the move, and again for as long as the refusal may be temporary. */
 static enum exit_code ask_and_wait(struct move *move)
 {
@@ -166,6 +183,9 @@ static enum exit_code ask_and_wait(struct move *move)
 	} while (move->answer == ANSWER_LATER && wait_again(end, ASK_AGAIN_MS));
 	if (move->answer == ANSWER_REFUSED)
 		return EXIT_REFUSED;
+	if (move->answer == ANSWER_ACCEPTED && error.code == CODE_NOT_FOUND &&
+	    client_await_worker(options))
+		return await_arrival(move);
 	if (move->answer == ANSWER_NONE)
 		return copies_give_up(options, "move", &move->await, &error);
 	if (move->await.is_expired || move->answer == ANSWER_LATER)
@@ -281,7 +301,12 @@ enum exit_code move_and_wait(const struct options *options, const struct move_or
 	else if (end->state == PROGRESS_FAILED && end->reason == REASON_FAILED && !order->is_step)
 		await_rescue(&move);
 	if (result == EXIT_DONE && move.answer == ANSWER_ACCEPTED && !order->is_step)
-		result = procedure_confirm(options, order->role, move.began, WATCH_BRIEFLY);
+		result = procedure_confirm(options,
+		                           (struct procedure_started){.role = order->role,
+		                                                      .has_followers = true,
+		                                                      .plan = move.procedure.plan,
+		                                                      .since = move.began},
+		                           WATCH_BRIEFLY);
 	report_move(order->report, &move.procedure, move.target, move.answer == ANSWER_ACCEPTED);
 	procedure_clear(&move.procedure);
 	if (order->outage != NULL)

@@ -267,7 +267,7 @@ enum exit_code procedure_await(const struct options *options, struct awaited goa
 	await.count = 1;
 	return await_goals(options, &await, &error) == CODE_OK
 	           ? EXIT_DONE
-	           : await_complain(options, "move", &await, goal.role, &error);
+	           : await_complain(options, options->command->name, &await, goal.role, &error);
 }
 
 static bool has_program(const struct status_role *role)
@@ -280,25 +280,62 @@ static bool has_program(const struct status_role *role)
 	return false;
 }
 
-enum exit_code procedure_confirm(const struct options *options, const char *name,
-                                 struct instant since, enum procedure_watch watch)
+static bool is_started(const struct procedure_started *started, const struct status *status,
+                       const struct status_role *role)
 {
-	const struct span limit = span_ms(watch == WATCH_BRIEFLY ? BRIEFLY_MS : ACTIVITY_SETTLE_MS);
+	if (role->wanted != STATUS_ROLE_WANTED_STARTED)
+		return false;
+	if (started->role != nullptr && strcmp(role->name, started->role) == 0)
+		return true;
+	if (started->has_followers && text_is_set(role->owner) &&
+	    procedure_follows(status, role, started->role))
+		return true;
+	if (started->plan == nullptr)
+		return false;
+	const struct what_if_role *planned = what_if_role_named(&started->plan->roles, role->name);
+
+	return text_is_set(planned->next) && procedure_moves(planned);
+}
+
+/* At the end of the watch, only a resource that is down speaks against its role. */
+static const struct awaited *find_failure(const struct await *await)
+{
+	for (size_t i = 0; i < await->count; i++)
+		if (await->goals[i].result.state == PROGRESS_FAILED ||
+		    (await->is_expired && await->goals[i].result.reason == REASON_RESOURCE))
+			return &await->goals[i];
+	return nullptr;
+}
+
+enum exit_code procedure_confirm(const struct options *options, struct procedure_started started,
+                                 enum procedure_watch watch)
+{
 	[[gnu::cleanup(cleanup_status)]] struct status *status = nullptr;
+	[[gnu::cleanup(cleanup_memory)]] struct awaited *goals = calloc(ROLES_MAX, sizeof *goals);
 	const enum exit_code result = client_status(options, &status);
-	const struct status_role *role = status_role_named(&status->roles, name);
-	struct awaited goal = {.kind = GOAL_DEFINITION,
-	                       .role = name,
-	                       .node = text_or(role->owner, nullptr),
-	                       .since = since,
-	                       .must_settle = true};
-	struct await await = {.goals = &goal, .count = 1, .limit = limit, .is_limit_firm = true};
+	struct await await = {.goals = goals,
+	                      .limit =
+	                          span_ms(watch == WATCH_BRIEFLY ? BRIEFLY_MS : ACTIVITY_SETTLE_MS),
+	                      .is_limit_firm = true};
 	struct error error;
 
-	if (result != EXIT_DONE || !has_program(role))
+	if (goals == nullptr)
+		return command_fail(options, "out of memory");
+	FOR_EACH (role, status->roles)
+		if (await.count < ROLES_MAX && has_program(role) &&
+		    is_started(&started, status, role))
+			goals[await.count++] =
+			    (struct awaited){.kind = GOAL_DEFINITION,
+			                     .role = role->name,
+			                     .node = text_or(role->owner, nullptr),
+			                     .since = started.since,
+			                     .must_settle = true};
+	if (await.count == 0 || await_goals(options, &await, &error) == CODE_OK)
 		return result;
-	if (await_goals(options, &await, &error) == CODE_OK ||
-	    (await.is_expired && goal.result.reason != REASON_RESOURCE))
-		return EXIT_DONE;
-	return await_complain(options, options->command->name, &await, name, &error);
+	const struct awaited *failed = find_failure(&await);
+
+	if (failed == nullptr)
+		return await.is_expired ? EXIT_DONE : client_failed(options->command->name, &error);
+	(void)error_set(&error, CODE_INVALID, "%s", failed->result.text);
+	return await_complain(options, options->command->name, &await, failed->role, &error);
 }

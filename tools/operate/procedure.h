@@ -74,17 +74,25 @@ bool procedure_are_all_up(const struct status *status, const char *except, bool 
  * options->timeout. */
 void procedure_recover(const struct options *options, const char *role);
 
-/* How long a command watches a role that has just come up. */
+/* How long a command watches roles that have just come up. */
 enum procedure_watch {
 	WATCH_BRIEFLY, /* long enough for a program that rejects its arguments */
 	WATCH_UNTIL_SETTLED,
 };
 
-/* A process counts as up once it has been executed. This watches such a role on its owner, and
- * fails with a message if one of its critical resources has failed since `since`. Returns at once
- * for a role without processes and services. */
-enum exit_code procedure_confirm(const struct options *options, const char *role,
-                                 struct instant since, enum procedure_watch watch);
+/* The roles that a command has started. The pointers are borrowed. */
+struct procedure_started {
+	const char *role;           /* may be nullptr */
+	bool has_followers;         /* the followers of `role` count, too */
+	const struct what_if *plan; /* the roles that this plan moves; may be nullptr */
+	struct instant since;
+};
+
+/* A process counts as up once it has been executed. This watches those of the roles that have a
+ * process or a service, and fails with a message as soon as one of their critical resources has
+ * failed. */
+enum exit_code procedure_confirm(const struct options *options, struct procedure_started started,
+                                 enum procedure_watch watch);
 
 /* Waits for one goal within --timeout, and prints a message if it is not reached. */
 enum exit_code procedure_await(const struct options *options, struct awaited goal);

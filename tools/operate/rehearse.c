@@ -438,7 +438,12 @@ static enum exit_code await_stay(struct rehearsal *rehearsal, struct instant sin
 		return await_complain(options, "rehearse", &stay.await, rehearsal->role, &error);
 	if (goal.result.is_partial)
 		command_complain(options, "rehearse", "%s", goal.result.text);
-	return check_presence(rehearsal, stay.has_left);
+	const enum exit_code result = check_presence(rehearsal, stay.has_left);
+	const struct procedure_started started = {
+	    .role = rehearsal->role, .has_followers = true, .since = since};
+
+	return result == EXIT_DONE ? procedure_confirm(options, started, WATCH_UNTIL_SETTLED)
+	                           : result;
 }
 
 /* Sets *outage as struct move_order describes it. */

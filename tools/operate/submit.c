@@ -169,10 +169,13 @@ static void await_followers(struct phases *phases)
 static enum exit_code confirm(const struct phases *phases)
 {
 	FOR_EACH (role, phases->status->roles)
-		if (is_named(phases->status, role, phases->request->role) &&
-		    role->wanted == STATUS_ROLE_WANTED_STARTED)
-			return procedure_confirm(phases->options, role->name, phases->began,
-			                         WATCH_BRIEFLY);
+		if (is_named(phases->status, role, phases->request->role))
+			return procedure_confirm(
+			    phases->options,
+			    (struct procedure_started){.role = role->name,
+			                               .has_followers = is_restart(phases),
+			                               .since = phases->began},
+			    WATCH_BRIEFLY);
 	return EXIT_DONE;
 }
 
