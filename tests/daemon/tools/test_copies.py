@@ -183,7 +183,7 @@ def test_a_seed_that_fails_gives_the_reason_of_the_driver(pair):
     assert "set a password" in refusal(beta, "seed", "web", "beta") and pair.calls(beta) == []
     assert "web: the replicated data on beta is broken: set a password" in w1.status()["problems"]
     beta.end()
-    pair.shows(w1, "beta +node +silent", "status")
+    pair.shows(w1, "beta +node +shut-down", "status")
     assert "beta is unreachable; nothing was changed" in refusal(alpha, "seed", "web", "beta")
     assert "beta may have data of web" in refusal(alpha, "seed", "web", "alpha")
     assert pair.copy(beta)["state"] == "unknown"

@@ -358,7 +358,7 @@ def test_a_crash_without_a_copy_applies_no_refused_edit(hosts):
     hosts.edit(beta, (alpha.section(), ""), ("alpha, beta", "beta"))
     (beta.path / "failoverd.ini.applied").unlink()
     os.kill(beta.worker, signal.SIGKILL)
-    until(lambda: "which is one of the voters" in beta.log, "the next worker refuses")
+    until(lambda: "no longer lists alpha" in beta.log, "the next worker refuses")
     hosts.edit(beta)
     assert beta.ready() and hosts.is_undisturbed()
 
