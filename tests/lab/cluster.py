@@ -94,6 +94,13 @@ class Role:
         )
 
 
+def idle_roles(count, nodes):
+    """Roles that fill a file. They have no addresses, because each address gets a client at
+    real-time priority, and so many clients would starve the other tests."""
+    idle = {"type": "process", "command": "/bin/sleep infinity"}
+    return [Role(f"idle{i}", nodes=nodes, resources={f"sleep{i}": idle}) for i in range(count)]
+
+
 def section(kind, name, values):
     head = f"[{kind} {name}]" if name else f"[{kind}]"
     lines = (f"{key} = {value}" for key, value in values.items() if value is not None)

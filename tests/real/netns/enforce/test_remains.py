@@ -12,6 +12,7 @@ import signal
 import pytest
 
 from lab import Role, boottime
+from lab.cluster import idle_roles
 from lab.daemon import Daemon
 from real.netns.configuration.test_edits import scene  # noqa: F401 (a fixture)
 
@@ -236,9 +237,7 @@ def test_a_witness_with_a_leftover_votes_for_every_other_role(scene):
 
 
 def boot_without_room(scene, *roles):
-    others = [
-        Role(f"r{i}", f"10.77.0.{100 + i}/24", nodes=["beta"]) for i in range(64 - len(roles))
-    ]
+    others = idle_roles(64 - len(roles), ["beta"])
     cluster = scene.cluster = scene.make(timing="lan", roles=[*roles, *others])
     cluster.start_all()
     cluster.settle()

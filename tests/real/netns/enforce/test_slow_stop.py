@@ -11,6 +11,7 @@ import time
 import pytest
 
 from lab import Role
+from lab.cluster import idle_roles
 from real.netns.enforce.test_forced_release import PATIENCE, Ledger
 
 DEFAULTS = {"accept_overlap": None}
@@ -74,8 +75,8 @@ def test_a_host_whose_stop_is_late_resets_itself_in_time(make, tmp_path, fault):
 
 @pytest.mark.parametrize("edit", ["moved", "renamed", "renamed in a full file"])
 def test_a_host_that_nobody_hears_resets_itself_for_an_orphan(make, tmp_path, edit):
-    count = 63 if edit.endswith("full file") else 1
-    others = [Role(f"r{i}", f"10.77.0.{100 + i}/24", nodes=["beta", "alpha"]) for i in range(count)]
+    others = [Role("r0", "10.77.0.100/24", nodes=["beta", "alpha"])]
+    others += idle_roles(62 if edit.endswith("full file") else 0, ["beta", "alpha"])
     ledger = ledger_of(make, tmp_path, "15s", others=others)
     cluster, web = ledger.cluster, ledger.cluster.roles[0]
     if edit == "moved":
