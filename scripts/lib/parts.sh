@@ -3,16 +3,18 @@
 # sourced with $root and $logs set. A part is smaller in the sets `quick` and `ci`: see $set.
 # shellcheck shell=bash disable=SC2034,SC2154
 
-# Each set has three stages: parts that compute and parts with real clocks, both two at a time,
+# Each set has three stages: parts that compute and parts with real clocks, both several at a time,
 # and then parts that need the machine for themselves. The longest of each stage are started first.
 # The idle parts of a set, if it has any, run beside the first stage and take up no lane.
 # A name with a dash is a piece of the part before the dash.
 computing_quick=(scenario unit-pure sim golden tidy)
 waiting_quick=(netns)
 
-computing_ci=(sanitizers-pure windows-pure systemd-image scenario sim lint unit-pure golden tidy
-	lint-windows)
+computing_ci=(sanitizers-pure windows-pure lint sim scenario tidy unit-pure golden lint-windows)
+idle_ci=(systemd-image)
+# In this set, systemd and windows need an eighth of the processors each, so three parts fit.
 waiting_ci=(netns systemd windows chaos drivers powershell)
+declare -A waiting_lanes_of=([ci]=3)
 alone_ci=(sanitizers sanitizers-daemon)
 
 # ansible follows systemd-image, whose system it uses. It computes for most of its time.
