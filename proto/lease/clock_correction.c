@@ -233,7 +233,9 @@ void slew_wake(struct step *step)
  * minimum can only mean that the local clock missed that much time. The estimate may be too high by
  * the transit time of the window's quickest page, and by the drift over two windows, which is a
  * twelfth of a lease. Because a single clock may jump, a pause is believed only if a majority of
- * the reachable members show it, and only if it exceeds half a lease.
+ * the reachable members show it, and only if it exceeds half a lease. Only a fresh page begins a
+ * window: one with nothing but pages that have waited in a queue would make the next prompt page
+ * look like a pause.
  *
  * Intervals on the local clock were then longer than measured. Promises given to others last longer
  * too, which is harmless. Promises made to this member do not: so every page that it sent counts as
@@ -258,16 +260,19 @@ void clock_pause_hear(struct step *step, uint8_t sender, const struct heartbeat 
 	struct span window = span_times(m->timing.lease, WHILE_LEASES);
 	struct span behind = instant_since(step->now, page->clock);
 	struct span elapsed = instant_since(step->now, lag->since);
-	if (!page->has_clock)
+	const bool is_fresh = instant_before(step->now, m->peers[sender].fresh_until);
+	const bool is_outdated =
+	    lag->incarnation != page->stamp.incarnation || elapsed.ns > 2 * window.ns;
+	if (!page->has_clock || (is_outdated && !is_fresh))
 		return;
-	if (lag->incarnation != page->stamp.incarnation || elapsed.ns > 2 * window.ns) {
+	if (is_outdated) {
 		*lag = (struct lag){.incarnation = page->stamp.incarnation,
 		                    .since = step->now,
 		                    .missed_at = INSTANT_PAST,
 		                    .least_now = behind};
 		return;
 	}
-	if (elapsed.ns >= window.ns) {
+	if (is_fresh && elapsed.ns >= window.ns) {
 		lag->has_least = true;
 		lag->least = lag->least_now;
 		lag->least_now = behind;

@@ -99,6 +99,25 @@ START_TEST(a_page_that_was_long_on_its_way_says_nothing)
 }
 END_TEST
 
+/* To alpha, a clock that falls behind and catches up looks like pages that have waited in a queue.
+ * Such pages echo nothing recent. */
+START_TEST(a_window_with_only_old_pages_is_no_reference)
+{
+	struct cluster *c = settled();
+	cluster_kill(c, THIRD);
+	c->deaf[BETA] = c->mute[BETA] = c->paused[BETA] = true;
+	cluster_run(c, span_ms(2500));
+	c->missed[BETA] = span_ms(2500);
+	c->mute[BETA] = c->paused[BETA] = false;
+	cluster_run(c, span_ms(9000));
+	c->missed[BETA] = (struct span){};
+	c->deaf[BETA] = false;
+	cluster_run(c, span_ms(3000));
+	ck_assert(!cluster_decided(c, ALPHA, DECISION_CLOCK_STOOD));
+	cluster_free(c);
+}
+END_TEST
+
 START_TEST(one_clock_alone_that_jumps_ahead_is_not_believed)
 {
 	struct cluster *c = settled();
@@ -144,6 +163,7 @@ int main(void)
 	    a_longer_pause_is_reported_and_shortens_the_lease,
 	    a_lease_that_the_pause_outlasted_is_over_although_the_clock_does_not_say_so,
 	    a_page_that_was_long_on_its_way_says_nothing,
+	    a_window_with_only_old_pages_is_no_reference,
 	    one_clock_alone_that_jumps_ahead_is_not_believed,
 	    what_was_heard_before_the_pause_is_as_old_as_it_is,
 	};
