@@ -189,7 +189,7 @@ const char *progress_reason_word(enum progress_reason reason)
 	    [REASON_FAILED] = "failed",
 	    [REASON_ELSEWHERE] = "elsewhere",
 	    [REASON_STOPPED] = "stopped",
-    [REASON_LEADER] = "leader-stopped",
+	    [REASON_LEADER] = "leader-stopped",
 	    [REASON_STARTED] = "started",
 	    [REASON_UNSEEDED] = "unseeded",
 	    [REASON_COPY] = "copy",

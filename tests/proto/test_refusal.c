@@ -50,7 +50,7 @@ static bool was_refused(const struct cluster *c)
 
 START_TEST(the_next_owner_does_not_carry_out_a_refused_stop)
 {
-	struct cluster *c = hindered(_i);
+	struct cluster *c = hindered((enum hindrance)_i);
 
 	c->liar = THIRD;
 	c->lie = lose_withdrawal;
@@ -66,7 +66,7 @@ END_TEST
 
 START_TEST(a_stop_on_the_owner_is_refused_before_any_member_hears_it)
 {
-	struct cluster *c = hindered(_i);
+	struct cluster *c = hindered((enum hindrance)_i);
 
 	c->liar = ALPHA;
 	c->lie = lose_withdrawal;
