@@ -71,11 +71,11 @@ static void add_blocks(cJSON *to, const struct role_facts *facts)
 	}
 }
 
-static void add_resource_blocks(cJSON *role, const struct setup *setup)
+static void add_resource_blocks(cJSON *role, const struct setup *setup,
+                                const struct role_facts *facts)
 {
 	static const enum role_command commands[] = {ROLE_COMMAND_RESTART,
 	                                             ROLE_COMMAND_MAINTENANCE};
-	const cJSON *of_role = json_get(role, "blocked");
 	cJSON *resource = nullptr;
 
 	cJSON_ArrayForEach(resource, json_get(role, "resources"))
@@ -86,12 +86,11 @@ static void add_resource_blocks(cJSON *role, const struct setup *setup)
 		cJSON *json = cJSON_AddObjectToObject(resource, "blocked");
 
 		for (size_t i = 0; i < COUNT_OF(commands); i++) {
-			const char *word = role_command_word(commands[i]);
+			char of_role[SUMMARY_TEXT_BYTES];
 
-			json_text(
-			    json, word,
-			    summary_of_resource_block(is_hidden, json_string(of_role, word, "")),
-			    true);
+			summary_of_block(facts, commands[i], of_role);
+			json_text(json, role_command_word(commands[i]),
+			          summary_of_resource_block(is_hidden, of_role), true);
 		}
 	}
 }
@@ -136,5 +135,5 @@ void status_role_summary(cJSON *to, const struct role_scene *scene)
 		return;
 	json_number(to, "urgency", summary_urgency(summary.severity, parts));
 	add_blocks(to, &facts);
-	add_resource_blocks(to, setup);
+	add_resource_blocks(to, setup, &facts);
 }

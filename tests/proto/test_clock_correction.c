@@ -227,8 +227,9 @@ static struct heartbeat page_of(struct reading reading)
 static void hear(struct solo *s, uint8_t peer, struct reading reading)
 {
 	const struct heartbeat page = page_of(reading);
-	clock_pause_hear(solo_step_at(s, reading.at), peer, &page);
+	struct step *step = solo_step_at(s, reading.at);
 	solo_hear_claim(s, peer, CLAIM_NONE, 0);
+	clock_pause_hear(step, peer, &page);
 	clock_pause_update(&s->step);
 }
 

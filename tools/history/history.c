@@ -175,7 +175,7 @@ static bool learn_names(struct history *history, const cJSON *document)
 	const cJSON *line = nullptr;
 	bool has_all = true;
 
-	cJSON_ArrayForEach(line, json_get(document, "lines"))
+	cJSON_ArrayForEach(line, merge_lines(document))
 	{
 		const char *text = cJSON_GetStringValue(line);
 
@@ -208,7 +208,7 @@ static void add_journal(struct history *history, const char *name, const cJSON *
 	struct cursor *cursor = &history->cursors[history->count++];
 
 	cursor->name = name;
-	cursor->line = cJSON_GetArrayItem(json_get(document, "lines"), 0);
+	cursor->line = cJSON_GetArrayItem(merge_lines(document), 0);
 	cursor->ahead_ms = ahead_ms;
 	merge_find_dates(document, &cursor->dates);
 	advance(history, cursor);

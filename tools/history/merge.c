@@ -96,7 +96,7 @@ static enum code take(struct entries *entries, const struct gathered_member *mem
 	struct dates dates = {0};
 	enum code code = CODE_OK;
 
-	cJSON_ArrayForEach(line, json_get(document, "lines"))
+	cJSON_ArrayForEach(line, merge_lines(document))
 	{
 		const char *text = cJSON_GetStringValue(line);
 
@@ -161,7 +161,7 @@ void merge_find_dates(const cJSON *document, struct dates *dates)
 	struct journal_entry entry;
 	const cJSON *line;
 
-	cJSON_ArrayForEach(line, json_get(document, "lines"))
+	cJSON_ArrayForEach(line, merge_lines(document))
 	{
 		const char *text = cJSON_GetStringValue(line);
 
@@ -170,4 +170,9 @@ void merge_find_dates(const cJSON *document, struct dates *dates)
 	}
 	if (journal_decode(now, strlen(now), &entry))
 		dates_add(dates, &entry);
+}
+
+const cJSON *merge_lines(const cJSON *document)
+{
+	return json_get(document, "lines");
 }

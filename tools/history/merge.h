@@ -45,3 +45,5 @@ void merge_find_dates(const cJSON *document, struct dates *dates);
 /* A member writes the id of a role that its configuration lacks. Replaces each such id with the
  * role's name, if another entry has it. */
 void entries_name_roles(struct entries *entries);
+/* Returns the array of lines in a document of journal_reader_document. */
+const cJSON *merge_lines(const cJSON *document);
