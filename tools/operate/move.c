@@ -136,17 +136,27 @@ static enum exit_code announce(struct procedure *procedure, const struct options
  * nothing of the command, but can say whether the role has arrived. */
 static enum exit_code await_arrival(struct move *move)
 {
-	const char *origin = procedure_role(&move->procedure)->owner;
-	const enum exit_code result =
-	    procedure_await(move->options, (struct awaited){.kind = GOAL_UP,
-	                                                    .role = move->order->role,
-	                                                    .node = move->target,
-	                                                    .excused = origin,
-	                                                    .since = move->began});
+	const struct options *options = move->options;
+	struct awaited goal = {.kind = GOAL_UP,
+	                       .role = move->order->role,
+	                       .node = move->target,
+	                       .excused = procedure_role(&move->procedure)->owner,
+	                       .since = move->began};
+	struct await await = await_within_timeout(options);
+	struct error error;
 
-	if (result == EXIT_DONE)
-		print_phase(move, "up: ", move->order->role);
-	return result;
+	await.goals = &goal;
+	await.count = 1;
+	if (await_goals(options, &await, &error) != CODE_OK)
+		return await_complain(options, "move", &await, goal.role, &error);
+	if (strcmp(goal.result.node, move->target) != 0) {
+		command_complain(options, "move",
+		                 "role %s did not start on %s; node %s owns it now", goal.role,
+		                 move->target, goal.result.node);
+		return EXIT_REFUSED;
+	}
+	print_phase(move, "up: ", goal.role);
+	return EXIT_DONE;
 }
 
 /* Asks for the move, and again for as long as the refusal may be temporary. */
