@@ -6,6 +6,7 @@ import os
 import sys
 
 import aside
+import disks
 import driver
 import seal
 from driver import Failure
@@ -16,6 +17,8 @@ from .mark import CONTROL, NONE, OWN, WRITTEN_HERE, Mark
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
+
+    from driver import Facts
 
 URGENT_S, ANSWER_S = 0.5, 5
 
@@ -189,6 +192,11 @@ def main() -> None:
         enter()
         return seal.Seal(OWN)
 
+    def whole_status() -> "Facts":
+        facts = seal.judged({**status(), **aside.status(OWN), "mode": "async"}, own_seal)
+        path = driver.param("path", "")
+        return {**facts, **(disks.named(path) if os.path.isabs(path) else {})}
+
     verbs = {
         "create": inside(create),
         "start": inside(start),
@@ -201,8 +209,4 @@ def main() -> None:
         "wait-for": lambda: None,
         "checkpoint": lambda: None,
     }
-    driver.main(
-        seal.guarded(verbs, own_seal),
-        lambda: seal.judged({**status(), **aside.status(OWN), "mode": "async"}, own_seal),
-        lambda: os.chdir("/"),
-    )
+    driver.main(seal.guarded(verbs, own_seal), whole_status, lambda: os.chdir("/"))

@@ -41,6 +41,7 @@ BINLOG_INDEX = "binlog-index"  # the path of the list of binary logs
 WRITER = "writer"  # the server_id of a primary that may have left unacknowledged commits
 REWOUND = "rewound-binlog"  # the last binary log as it was before the last rewind
 UNRECOVERED = "unrecovered"  # the server has started, and xa.py has yet to examine it
+ELSEWHERE = "elsewhere"  # the directories of the tables with a DATA DIRECTORY
 LOGIN = "login.cnf"  # an option file with the driver's local account
 
 WRITTEN_TO = "it was written to as a replica: let only administrators have READ_ONLY ADMIN"

@@ -7,6 +7,12 @@ import driver
 from driver import param
 from failoverd_drivers.mariadb import layout
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from failoverd_drivers.mariadb.server import Server
+
 #: Settings that name a directory, with the name prefixes of the files that belong there.
 HOMES = {
     "innodb_data_home_dir": ("ibdata", "ib_buffer_pool"),
@@ -18,6 +24,11 @@ HOMES = {
 HOST_FILES = "ssl_ca ssl_cert ssl_key init_file log_error file_key_management_filename".split()
 #: These files record the version of the system tables, and mariadb-backup omits them.
 UPGRADE_FILES = ("mysql_upgrade_info", "mariadb_upgrade_info")
+#: Seconds between searches for databases and tables on other disks.
+SEARCH_EVERY = 5
+
+#: For each database, the time of its last change, and the directories that its .isl files name.
+_links: dict[str, tuple[int, set[str]]] = {}
 
 
 def listing(directory: str) -> list[str]:
@@ -86,6 +97,54 @@ def size(server: layout.Layout) -> int:
             except FileNotFoundError:  # the table was dropped just now
                 pass
     return total
+
+
+def find_elsewhere(server: layout.Layout) -> set[str]:
+    """The directories of databases and tables that may be on another disk than the data. Only the
+    databases that have changed are listed again."""
+    found: set[str] = set()
+    known, device = _links.copy(), os.stat(server.data).st_dev
+    _links.clear()
+    for entry in os.scandir(server.data):
+        if not entry.is_dir() or not os.access(entry, os.R_OK):
+            continue
+        facts = entry.stat()
+        changed_at, links = known.get(entry.path, (0, set()))
+        if changed_at != facts.st_mtime_ns:
+            files = (path for path in listing(entry.path) if path.endswith(".isl"))
+            links = {os.path.dirname(driver.read(path, "").strip()) for path in files}
+        # The server creates an .isl file before it writes the path into it.
+        _links[entry.path] = 0 if "" in links else facts.st_mtime_ns, links
+        found |= links | ({entry.path} if facts.st_dev != device else set())
+    return found - {""}
+
+
+def elsewhere(server: "Server") -> list[str]:
+    """Only `status` searches, and notes the result for the verbs of a takeover."""
+    noted = driver.read(server.own(layout.ELSEWHERE), "").splitlines()
+    if driver.current_verb() != "status" or not server.is_due("elsewhere", SEARCH_EVERY):
+        return noted
+    try:
+        found = sorted(find_elsewhere(server))
+        if found != noted and server.data_id() and driver.variable("SECRET"):
+            noted = found
+            driver.write(server.own(layout.ELSEWHERE), "\n".join(found), is_durable=False)
+    except OSError:  # a database was dropped just now, or the disk takes no writes
+        return noted
+    return found
+
+
+def directories(server: "Server") -> "Iterator[tuple[str, str]]":
+    """The name and path of each directory with data or logs. The relay logs are in the data."""
+    settings = server.settings()
+    for name in ("log_bin", "log_bin_index"):
+        yield "binlog", os.path.join(server.data, os.path.dirname(settings.get(name, "")))
+    for name, setting in zip(("innodb", "redo-log", "undo-log", "aria-log"), HOMES):
+        yield name, os.path.join(server.data, settings.get(setting, ""))
+    for file in settings.get("innodb_data_file_path", "").split(";"):
+        yield "innodb", os.path.join(server.data, os.path.dirname(file.partition(":")[0]))
+    for directory in elsewhere(server):
+        yield "tables", directory
 
 
 def complaint(program: str, output: str) -> str:

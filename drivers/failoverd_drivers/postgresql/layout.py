@@ -358,6 +358,14 @@ class Layout:
         names = map(os.path.basename, entries(self.file("pg_wal/archive_status")))
         return [name.removesuffix(".ready") for name in names if name.endswith(".ready")]
 
+    def directories(self) -> "Iterator[tuple[str, str]]":
+        """Yields the name and path of each directory of the data that may be on another disk."""
+        yield "wal", self.file("pg_wal")
+        yield "base", self.file("base")
+        for link in entries(self.file("pg_tblspc")):
+            if (number := os.path.basename(link)).isdecimal():
+                yield "tablespace-" + number, link
+
     def remove_lost_and_found(self) -> None:
         for directory in (self.data, self.file("pg_wal"), *entries(self.file("pg_tblspc"))):
             remove_lost_and_found(directory)

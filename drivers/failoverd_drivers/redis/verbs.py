@@ -5,6 +5,7 @@ import os
 import time
 
 import aside
+import disks
 import driver
 import reach
 import seal
@@ -737,7 +738,8 @@ def main(product: str) -> None:
         except (Failure, PermissionError) as failure:
             return {"state": "broken", "mode": "async", "detail": failure}
         facts = {**copy.status(), **aside.status(OWN), "mode": "async"}
-        return seal.judged(facts, copy.files.seal)
+        places = disks.named(os.getcwd(), [("log", copy.files.log_directory)])
+        return {**seal.judged(facts, copy.files.seal), **places}
 
     def verb(method: "Callable[[Copy], None]") -> "Callable[[], None]":
         return lambda: method(Copy(product))

@@ -74,9 +74,18 @@ class Copy:
             self.output = output.read()
         return code
 
-    def facts(self):
+    def pairs(self):
         pairs = (line.partition("=") for line in self.output.splitlines())
         return {key: value for key, equals, value in pairs if equals and " " not in key}
+
+    def facts(self):
+        """The last status, without its disks."""
+        return {key: value for key, value in self.pairs().items() if not key.startswith("disk.")}
+
+    def disks(self, verb="status"):
+        """The paths that the status after this verb names, by their names."""
+        self.run(verb)
+        return {key[5:]: path for key, path in self.pairs().items() if key.startswith("disk.")}
 
     def run(self, verb, **variables):
         """The status that the verb printed. It has to succeed."""

@@ -112,7 +112,7 @@ class Node:
 
     def wipe_as_advised(self):
         self.must(self.run("status")["detail"].split("`")[1])
-        assert self.run("status") == {"state": "empty"}
+        assert self.run("status") == {"state": "empty", "disk.data": DISK}
 
 
 @pytest.fixture(scope="module")
@@ -159,7 +159,7 @@ def join(replica, primary, **variables):
 def pair(blank):
     """alpha is the primary, writes, and waits for beta."""
     alpha, beta = blank
-    assert alpha.run("status") == {"state": "empty"}
+    assert alpha.run("status") == {"state": "empty", "disk.data": DISK}
     assert alpha.run("create")["id"] == ID
     lead(alpha)
     join(beta, alpha)
