@@ -155,7 +155,10 @@ class Cluster(Faults, base.Cluster):
         settings=None,
         sections=None,
         program=paths.FAILOVERD,
+        heartbeats=None,
     ):
+        """`heartbeats`: how many of the networks carry them, from the first on; by default all."""
+        self._heartbeats = heartbeats
         self.lab, self.timing, self.roles = lab, timing, list(roles)
         self._settings = settings or {}
         # Most tests run scripts without fencing. An earlier program may not know these keys.
@@ -204,7 +207,7 @@ class Cluster(Faults, base.Cluster):
         for member in self.members.values():
             if member.name in self.unlisted:
                 continue
-            ports = self.switch.ports[member.name]
+            ports = self.switch.ports[member.name][: self._heartbeats]
             text += section(
                 member.kind,
                 member.name,

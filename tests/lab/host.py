@@ -6,6 +6,7 @@ takes everything inside the machine with it. Knows nothing of clusters or of the
 machines.
 """
 
+import collections
 import contextlib
 import functools
 import json
@@ -199,9 +200,10 @@ def name_of(pid):
 class Host:
     """One machine. It exists until power_off."""
 
-    def __init__(self, name, news):
+    def __init__(self, name, news, at_power_off=()):
         self.name, self.news = name, news
         self.programs = []
+        self._at_power_off = at_power_off
         self._holder = subprocess.Popen(
             [paths.tool("host"), "hold", name],
             stdin=subprocess.PIPE,
@@ -268,6 +270,8 @@ class Host:
             program.is_expected_to_end = True
         if self.is_on():
             os.kill(self.pid, signal.SIGKILL)
+        for function in self._at_power_off:
+            function()
         self._holder.stdin.close()
         self._holder.stdout.close()
         self._holder.wait()
@@ -312,6 +316,7 @@ class Lab:
         self.hosts = []
         self.clusters = []
         self._closers = []
+        self._at_power_off = collections.defaultdict(list)
         self.directory = Path(
             tempfile.mkdtemp(
                 prefix=f"{PREFIX}{os.getpid()}-",
@@ -320,11 +325,15 @@ class Lab:
         )
 
     def host(self, name):
-        self.hosts.append(Host(name, self.news))
+        self.hosts.append(Host(name, self.news, self._at_power_off[name]))
         return self.hosts[-1]
 
     def wait_for(self, predicate, timeout, what):
         return self.news.wait_for(predicate, timeout, what)
+
+    def at_power_off(self, name, function):
+        """Called at each power cut of the machine, before the wait for its processes to end."""
+        self._at_power_off[name].append(function)
 
     def at_close(self, function):
         """Called when every machine is gone."""
