@@ -49,7 +49,7 @@ MKFS = f"mkfs.ext4 -qF -b {BLOCK} -m 0 -e remount-ro -E lazy_itable_init=1,lazy_
 #: Cleans up when its input ends. A line of input names the device that is throttled.
 KEEPER = """
 while read -r line; do device=$line; done
-[ -z "$device" ] || for limit in "$3"/blkio.throttle.*_iops_device; do echo "$device 0" >"$limit"; done
+for way in ${device:+read write}; do echo "$device 0" >"$3/blkio.throttle.${way}_iops_device"; done
 for place in "$1" "$2"; do mountpoint -q "$place" && fsfreeze --unfreeze "$place"; done
 for place in "$2" "$1"; do umount --lazy "$place"; done
 """

@@ -113,6 +113,17 @@ class Switch:
             self._losses[name][(direction, other)] = percent
         self._apply(name)
 
+    def lose_at_port(self, name, network, direction, percent):
+        """The switch loses this share of all frames to (`in`) or from (`out`) the machine, also
+        those of clients and of ARP. The carrier stays. 0 mends the port in that direction."""
+        port = self.ports[name][network].name
+        table = f"table bridge {port}_{direction}"
+        share = "" if percent >= 100 else f"numgen random mod 100 < {percent}"
+        rule = f"{'oifname' if direction == 'in' else 'iifname'} {port} {share} drop"
+        chain = f"chain losses {{ type filter hook forward priority 0;\n{rule}\n}}"
+        rules = f"{table} {{\n{chain}\n}}\n" if percent > 0 else ""
+        self.host.plumb(["nft", "-f", "-"], f"{table}\ndelete {table}\n{rules}")
+
     def throttle(self, name, per_second):
         """The machine sends only so many packets, and the others queue up; None: no limit."""
         for port in self.ports[name]:
