@@ -42,6 +42,7 @@ config_sources = files(
   'schema.c',
   'secret.c',
   'secret_places.c',
+  'served_bound.c',
   'service.c',
   'successor.c',
   'suggest.c',

@@ -149,6 +149,9 @@ struct resource {
 	struct log_throttle failures;     /* throttles the log lines of a background resource */
 
 	enum stop_mode stop_mode;
+	/* Set before ops->stop. If not 0, the resource is hung, and a kind that killing stops waits
+	 * only this long. The reconciler's timeouts stay, so that no escalation comes sooner. */
+	struct span kill_after;
 	char stray_problem[DETAIL_BYTES]; /* why the last stop of a stray failed, or "" */
 	bool may_run; /* a stop failed, and nothing has shown since that the resource is down */
 	bool is_stop_final;       /* a stop failed, and cannot be repeated without an operator */

@@ -124,8 +124,8 @@ bool check_services(struct check *check, const struct config_resource *resource)
 void check_unit_of(struct check *check, const struct config_resource *resource, const char *unit);
 /* Warns if the program in the resource's `start` command is already running. */
 void check_running(struct check *check, const struct config_resource *resource);
-/* Returns the stop timeout of the resource's unit if killing does not end that, and otherwise 0. */
-struct span check_unit_stop(const struct config_resource *resource);
+/* Notes in `stops` and `advice` what the stop of the resource's unit takes. */
+void check_learn_unit_stop(struct check *check, const struct config_resource *resource);
 /* Checks that the resource can stop within the `release` time. */
 void check_stop_time(struct check *check, const struct config_resource *resource);
 /* Checks that the daemon's unit allows for all stops of the role, one after the other. */

@@ -8,6 +8,7 @@
 #include <stdint.h>
 
 #include "config/config.h"
+#include "config/served_bound.h"
 #include "daemon/main/options.h"
 #include "proto/base/error.h"
 #include "tools/status_types.h"
@@ -40,6 +41,7 @@ struct check {
 	cJSON *rows; /* borrowed from the result */
 	unsigned missing, warnings;
 	struct span stops[CONFIG_RESOURCES_MAX]; /* what this host knows; see overlap_stop_time */
+	struct resource_advice advice[CONFIG_RESOURCES_MAX]; /* the same, for served_bound */
 };
 
 /* The subject of a row: "FIRST SECOND". */

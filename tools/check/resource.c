@@ -313,6 +313,7 @@ static void check_ocf(struct check *check, const struct config_resource *resourc
 	check_metadata(&agent);
 	check->stops[resource - check->config->resources] =
 	    times_of(resource, &agent.metadata.advised).stop;
+	check->advice[resource - check->config->resources].times = agent.metadata.advised;
 	show_times(&agent);
 	check_validation(&agent);
 }
@@ -530,7 +531,7 @@ static void check_resource(struct check *check, const struct config_resource *re
 	if (by_type[resource->type] != NULL)
 		by_type[resource->type](check, resource);
 	if (resource->type == RESOURCE_SERVICE)
-		check->stops[resource - check->config->resources] = check_unit_stop(resource);
+		check_learn_unit_stop(check, resource);
 	check_overlap(check, resource);
 	check_secret_files(check, resource->name, &resource->secret_files);
 	/* A MISSING row about probes with a weight does not keep the resource from starting, since

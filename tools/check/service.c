@@ -705,13 +705,17 @@ void check_stop_time(struct check *check, const struct config_resource *resource
 		         longest, release);
 }
 
-struct span check_unit_stop(const struct config_resource *resource)
+void check_learn_unit_stop(struct check *check, const struct config_resource *resource)
 {
+	const ptrdiff_t index = resource - check->config->resources;
 	struct service_view view;
 
-	return look_up_unit(resource->unit, &view)
-	           ? service_stop_limit(&view, resource->kill_suffices)
-	           : (struct span){0};
+	if (!look_up_unit(resource->unit, &view))
+		return;
+	check->stops[index] = service_stop_limit(&view, resource->kill_suffices);
+	check->advice[index] = (struct resource_advice){
+	    .times.stop = span_longer(view.stop_timeout, SERVICE_TIME_AHEAD),
+	    .needs_stop_command = check->stops[index].ns > 0};
 }
 
 void check_followed_service(struct check *check, const struct config_resource *config)

@@ -10,6 +10,7 @@
 #include "daemon/base/json.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/watchdog.h"
+#include "proto/base/count.h"
 #include "tools/check/checks.h"
 #include "tools/client/document.h"
 
@@ -119,15 +120,24 @@ static void write_advice(const struct config *config, uint8_t role,
 	(void)snprintf(text, CHECK_TEXT_BYTES, "%s", advice);
 }
 
+static struct span takeover_of(const struct check *check, uint8_t role, struct span election)
+{
+	const struct setup *setup = &check->config->setup;
+	const struct span release = setup_release(
+	    setup, setup->timing, overlap_release(check->config, role, check->stops).release);
+
+	return setup->is_pair
+	           ? setup_pair_takeover(setup)
+	           : span_plus(timing_promise(timing_with_release(setup->timing, release)),
+	                       election);
+}
+
 static void add_role(const struct check *check, uint8_t role, struct span election, cJSON *list)
 {
 	const struct setup *setup = &check->config->setup;
 	const struct role_release needed = overlap_release(check->config, role, check->stops);
 	const struct span release = setup_release(setup, setup->timing, needed.release);
-	const struct span takeover =
-	    setup->is_pair
-		? setup_pair_takeover(setup)
-		: span_plus(timing_promise(timing_with_release(setup->timing, release)), election);
+	const struct span takeover = takeover_of(check, role, election);
 	cJSON *item = cJSON_CreateObject();
 	char advice[CHECK_TEXT_BYTES];
 
@@ -136,6 +146,9 @@ static void add_role(const struct check *check, uint8_t role, struct span electi
 	(void)cJSON_AddStringToObject(item, "name", setup->roles[role].name);
 	json_ms(item, "release_ms", release);
 	(void)cJSON_AddNumberToObject(item, "takeover_ms", (double)takeover.ns / 1e6);
+	(void)cJSON_AddNumberToObject(
+	    item, "served_ms",
+	    (double)served_bound(check->config, role, check->advice, takeover).total.ns / 1e6);
 	(void)cJSON_AddStringToObject(item, "advice", advice);
 	if (check->format != CHECK_TEXT || setup->is_pair)
 		return;
@@ -148,6 +161,62 @@ static void add_role(const struct check *check, uint8_t role, struct span electi
 		             "(release_mode = gate)\n",
 		             setup->roles[role].name,
 		             (double)span_plus(setup_gated_promise(setup), election).ns / 1e9);
+}
+
+/* --- the bound for a sick owner */
+
+static void print_failure(const struct served_failure *way)
+{
+	(void)printf("    a failure of %s: %u x (%s to notice + %s to stop)", way->resource->name,
+	             way->restarts + 1U, span_string(way->notice).text,
+	             span_string(way->stop).text);
+	if (way->between.ns > 0)
+		(void)printf(" + %s between restarts", span_string(way->between).text);
+	if (way->others.ns > 0)
+		(void)printf(" + %s to stop the rest", span_string(way->others).text);
+	(void)putchar('\n');
+	if (way->may_stay)
+		(void)printf(
+		    "      such failures may come too slowly to use up its restarts, and the "
+		    "role would stay: lengthen the period of `restart`\n");
+}
+
+static void print_served(const struct check *check, uint8_t role, struct span takeover)
+{
+	const struct served_bound bound =
+	    served_bound(check->config, role, check->advice, takeover);
+	const struct setup_role *setup = &check->config->setup.roles[role];
+	const struct {
+		const char *fault;
+		struct span verdict;
+	} verdicts[] = {{"a sick disk", bound.disk}, {"a dead port to the clients", bound.port}};
+
+	(void)printf(
+	    "  role %s is served again within %.3f s%s: %.3f s for the takeover, after the "
+	    "longest of\n",
+	    setup->name, (double)bound.total.ns / 1e9, setup->fences ? " plus the fencing" : "",
+	    (double)takeover.ns / 1e9);
+	for (size_t i = 0; i < COUNT_OF(verdicts); i++)
+		if (verdicts[i].verdict.ns > 0)
+			(void)printf("    %s: %s to notice + %s to stop\n", verdicts[i].fault,
+			             span_string(verdicts[i].verdict).text,
+			             span_string(bound.stops).text);
+	if (bound.failure.resource != nullptr)
+		print_failure(&bound.failure);
+}
+
+static void print_all_served(const struct check *check, struct span election)
+{
+	const struct setup *setup = &check->config->setup;
+
+	if (setup->role_count > 0)
+		(void)printf(
+		    "\nIf an owner is sick and another node is ready, these bounds apply. They "
+		    "leave out the time that the resources need to start,\nwhich is up to "
+		    "start_timeout for each restart and on the next node:\n");
+	for (uint8_t r = 0; r < setup->role_count; r++)
+		if (!setup->roles[r].retired)
+			print_served(check, r, takeover_of(check, r, election));
 }
 
 void check_takeover(const struct check *check, cJSON *result)
@@ -169,4 +238,6 @@ void check_takeover(const struct check *check, cJSON *result)
 	for (uint8_t r = 0; r < setup->role_count; r++)
 		if (!setup->roles[r].retired)
 			add_role(check, r, election, list);
+	if (check->format == CHECK_TEXT)
+		print_all_served(check, election);
 }

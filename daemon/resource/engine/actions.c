@@ -55,6 +55,7 @@ static void do_start(struct runner *runner, const struct reconcile_action *actio
 	if (instance_was_up(instance) || instance->now.failure != FAILURE_NONE)
 		resource->reason.word = "restart";
 	oversight_start(runner->oversight, resource);
+	resource->kill_after = (struct span){};
 	probing_note_start(resource);
 	resource->delayed = DELAYED_START;
 	proceed(resource);
@@ -93,6 +94,7 @@ static void do_stop(struct runner *runner, const struct reconcile_action *action
 		resource->ops->clear(resource);
 		return;
 	}
+	resource->kill_after = probing_kill_after(resource);
 	probing_note_stop(resource);
 	resource->delayed = DELAYED_STOP;
 	proceed(resource);

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/print.h"
 #include "config/service.h"
 #include "daemon/base/log_throttle.h"
 #include "daemon/base/timer.h"
@@ -30,6 +31,7 @@ struct process {
 	/* owned; delays the change from ready to up; NULL without ready_delay */
 	struct timer *delay;
 	struct timer *poll; /* owned; checks whether a signal has stopped the program */
+	struct timer *hung; /* owned; ends the wait for the exit of a hung program */
 	bool is_leaving;
 	bool was_asked; /* an earlier worker has already asked the program to exit */
 	struct readiness_socket *readiness; /* owned; NULL if the socket was never opened */
@@ -239,9 +241,20 @@ static void on_ended(void *context, const char *problem)
 		                                        : problem);
 }
 
+static void on_hung(void *context)
+{
+	const struct process *process = context;
+	const struct resource *resource = process->resource;
+	log_write(resource->context->log, LEVEL_WARNING,
+	          "resource %s: has failed its probes, and did not exit within %s: killing it",
+	          resource->config->name, span_string(resource->kill_after).text);
+	task_kill(process->task);
+}
+
 static void on_gone(void *context)
 {
 	struct process *process = context;
+	timer_stop(process->hung);
 	task_close(process->task);
 	process->task = NULL;
 	stop_listening(process);
@@ -407,6 +420,8 @@ static void process_stop(struct resource *resource)
 		 * through which to ask it. */
 		task_kill(process->task);
 	} else {
+		if (resource->kill_after.ns > 0)
+			timer_set(process->hung, resource->kill_after);
 		task_ask(process->task);
 		tracking_update(resource, MARK_STOPPING);
 	}
@@ -445,6 +460,7 @@ static void process_close(struct resource *resource)
 	readiness_close(process->readiness);
 	timer_close(process->delay);
 	timer_close(process->poll);
+	timer_close(process->hung);
 	free(process);
 }
 
@@ -459,9 +475,12 @@ static enum code process_open(struct resource *resource, struct error *error)
 	const bool has_delay = resource->config->ready_delay.ns != 0;
 	process->poll = timer_open(resource->context->loop, on_poll, process);
 	process->delay = has_delay ? timer_open(resource->context->loop, come_up, process) : NULL;
-	if (process->poll != NULL && (!has_delay || process->delay != NULL))
+	process->hung = timer_open(resource->context->loop, on_hung, process);
+	if (process->poll != NULL && process->hung != nullptr &&
+	    (!has_delay || process->delay != NULL))
 		return CODE_OK;
 	timer_close(process->poll);
+	timer_close(process->hung);
 	timer_close(process->delay);
 	free(process);
 	return error_set(error, CODE_SYSTEM, "out of memory");

@@ -339,8 +339,8 @@ static void on_limit(void *context)
 	script_task_kill(&script->commands[COMMAND_STATUS]);
 }
 
-/* Kills the script's processes in a forced release, except for `stop` and the `status` that
- * verifies the stop. */
+/* Kills the script's processes in a forced release, or those of a hung service, except for `stop`
+ * and the `status` that verifies the stop. */
 static void on_sweep(void *context)
 {
 	struct script *script = context;

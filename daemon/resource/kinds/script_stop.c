@@ -92,6 +92,15 @@ static enum code run_stop(struct script *script, struct error *error)
 	return code;
 }
 
+/* Schedules the kill of a hung service that needs no stop command. */
+static void limit_hung_service(const struct script *script)
+{
+	const struct resource *resource = script->resource;
+	if (resource->kill_after.ns > 0 && script->ends_in_time && !script->is_forced &&
+	    resource->mark.stop_limit.ns == 0 && resource->unit_stop.ns == 0)
+		timer_set(script->sweep, resource->kill_after);
+}
+
 static void enter_stop(struct script *script)
 {
 	const struct config_resource *config = script->resource->config;
@@ -107,6 +116,7 @@ static void enter_stop(struct script *script)
 	script->ends_in_time = script_task_has_processes(config);
 	script->stop_began = platform_now();
 	script_stop_retime(script);
+	limit_hung_service(script);
 	if (run_stop(script, &error) != CODE_OK)
 		script_stop_ended(script, error.text);
 }

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "config/probe.h"
+#include "config/served_bound.h"
 #include "config/text.h"
 #include "daemon/resource/probe/node.h"
 #include "daemon/resource/tracking.h"
@@ -39,6 +40,7 @@ struct probing {
 	struct resource *resource;
 	enum probing_state state;
 	enum kind_state kind;
+	bool is_hung; /* the probes have failed the resource, and have not succeeded since */
 	char problem[DETAIL_BYTES + 2]; /* ": " followed by the last probe failure, or "" */
 	struct probe_set set;
 	struct entry entries[CONFIG_RESOURCE_PROBES_MAX]; /* indexed like set.runs */
@@ -50,6 +52,7 @@ static void begin_all(struct probing *probing, enum probing_state state)
 {
 	const bool is_up = state == PROBING_CONFIRMED || state == PROBING_STANDBY;
 	probing->state = state;
+	probing->is_hung = false;
 	if (state != PROBING_STANDBY)
 		resource_object(probing->resource, OBJECTOR_PROBES, nullptr);
 	probing->problem[0] = '\0';
@@ -125,6 +128,7 @@ static void report_fall(const struct entry *entry)
 	resource->unchecked_for = instant_since(entry->failed_at, entry->proven_at);
 	end_all(probing);
 	probing->state = PROBING_OBSERVING;
+	probing->is_hung = true;
 	doubt(resource);
 	resource->listener->probed(resource, REPORT_FAILED);
 	if (probing->state == PROBING_OBSERVING)
@@ -225,6 +229,14 @@ static void take_missed_run(struct entry *entry)
 	confirm(probing);
 }
 
+/* A service that an administrator stops or restarts has its restart_grace. A paused one may as well
+ * be hung. */
+static bool is_away_on_purpose(const struct probing *probing)
+{
+	const struct manual_stop *stop = &probing->resource->manual_stop;
+	return probing->state == PROBING_CONFIRMED && stop->since.ns != 0 && !stop->is_paused;
+}
+
 static void on_answered(struct resource *resource, uint8_t index, enum polling_result result,
                         const char *reason)
 {
@@ -239,9 +251,12 @@ static void on_answered(struct resource *resource, uint8_t index, enum polling_r
 		(void)polling_count_add(&entry->run->count, result == RUN_SUCCEEDED);
 		if (result == RUN_FAILED && !entry->run->count.is_up && kind_has_failed(probing))
 			note_problem(entry, 0, reason);
+		probing->is_hung &= !all_are_up(probing);
 		set_unproven(probing, !all_are_up(probing));
 	} else if (result == RUN_SUCCEEDED) {
 		take_success(entry);
+	} else if (is_away_on_purpose(probing)) {
+		polling_count_set(&entry->run->count, true);
 	} else {
 		take_failure(entry, reason);
 	}
@@ -344,6 +359,7 @@ void probing_note_start(struct resource *resource)
 	resource->unproven_at = (struct instant){0};
 	resource->awaits_probe = true;
 	resource->probing->kind = KIND_STARTING;
+	resource->probing->is_hung = false;
 }
 
 void probing_note_stop(struct resource *resource)
@@ -420,6 +436,14 @@ const char *probing_give_up(struct resource *resource)
 {
 	if (resource->probing == NULL)
 		return "";
+	resource->probing->is_hung = resource->probing->state == PROBING_AWAITED;
 	end_all(resource->probing);
 	return resource->probing->problem;
+}
+
+struct span probing_kill_after(const struct resource *resource)
+{
+	return resource->probing != nullptr && resource->probing->is_hung
+	           ? served_hung_stop(resource->context->config, resource->config)
+	           : (struct span){};
 }

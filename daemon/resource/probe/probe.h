@@ -53,3 +53,6 @@ bool probing_is_pending(const struct resource *resource);
 /* Stops probing after a start has timed out. Returns ": " followed by the last probe failure, or
  * "". */
 const char *probing_give_up(struct resource *resource);
+/* Returns how long after the beginning of a stop the processes of a hung resource are killed, or 0
+ * if the probes have not found it hung. */
+struct span probing_kill_after(const struct resource *resource);
