@@ -4,16 +4,23 @@ while nothing happens, for failoverd and keepalived at the same time.
 
 keepalived runs twice: with its default of one advertisement a second, and as often as failoverd
 sends a heartbeat by default.
+
+`scripts/bench beside-rest` compares two builds in the same way, for three kinds of role.
 """
 
 import contextlib
 import statistics
 import time
 
+from beside import compared, small_cluster
 from contenders import Failoverd, Keepalived
-from measure import Row, processor_seconds
+from database import SETTLE_S
+from measure import VIP, Row, processor_seconds
+from replicated import SETTINGS, drivers_of
 
-from lab import Lab
+from lab import Lab, LabError, Role, boottime, paths
+from lab.groups import Meter
+from lab.postgresql import PostgresCluster
 
 RUNS, SECONDS = 3, 20
 CONTENDERS = {
@@ -51,3 +58,48 @@ def measure_at_rest(options):
         )
         for name, times in zip(CONTENDERS, series)
     ]
+
+
+def address_role(lab, program, _drivers):
+    return small_cluster(lab, "lan", program)
+
+
+def process_role(lab, program, _drivers):
+    """The process names a directory, whose file system the daemon watches."""
+    app = {"type": "process", "command": "/bin/sleep infinity", "directory": lab.directory}
+    return small_cluster(lab, "lan", program, Role("web", VIP, resources={"app": app}))
+
+
+def postgresql_role(lab, program, drivers):
+    return PostgresCluster(lab, program=program, drivers=drivers, settings=SETTINGS).boot().seed()
+
+
+def meter_of(cluster, node):
+    """For the daemon, the driver and the server together."""
+    meter = Meter(cluster.lab, node)
+    meter.take(cluster.members[node].host.pids(without=("host", "responder")))
+    return meter
+
+
+def metered_milliseconds_a_minute(meters):
+    before, since = [meter.seconds() for meter in meters], boottime()
+    time.sleep(SECONDS)
+    scale = 60_000 / (boottime() - since)
+    return [(meter.seconds() - then) * scale for meter, then in zip(meters, before)]
+
+
+def measure_rest_beside(options):
+    if reason := PostgresCluster.why_impossible():
+        raise LabError(reason)
+    builds = (options.other, drivers_of(options.other)), (paths.FAILOVERD, paths.DRIVERS)
+    roles = {"an address": address_role, "a process": process_role, "PostgreSQL": postgresql_role}
+    rows = []
+    for name, make in roles.items():
+        with Lab() as one, Lab() as other:
+            clusters = [make(lab, *build) for lab, build in zip((one, other), builds)]
+            meters = [meter_of(each, node) for node in ("alpha", "beta") for each in clusters]
+            time.sleep(SETTLE_S)
+            runs = [metered_milliseconds_a_minute(meters) for _ in range(options.runs or RUNS)]
+        rows += compared(f"at rest, {name}, owner", [run[:2] for run in runs], "ms/min")
+        rows += compared(f"at rest, {name}, standby", [run[2:] for run in runs], "ms/min")
+    return rows

@@ -25,7 +25,7 @@ from measure import (
     resident_mib,
     verdict_of,
 )
-from at_rest import measure_at_rest
+from at_rest import measure_at_rest, measure_rest_beside
 from beside import BESIDE_MEASUREMENTS
 from cost import measure_crowd, measure_floor, measure_large
 from database import measure_database
@@ -40,6 +40,7 @@ from reactions import measure_death, measure_hang
 from recording import measure_recorded_takeover, measure_recording
 from restart import measure_restart
 from replicated import measure_replicated_moves
+from sick import measure_sick
 from takeovers import measure_gated_takeover, measure_takeover
 from waiting import measure_clients
 from weighted import measure_weighted_probe
@@ -216,6 +217,7 @@ MEASUREMENTS = {
 PEERS = {f"peers-{name}": measure for name, measure in PEER_MEASUREMENTS.items()}
 #: Likewise; they need --other.
 BESIDE = {f"beside-{name}": measure for name, measure in BESIDE_MEASUREMENTS.items()}
+BESIDE["beside-rest"] = measure_rest_beside
 GROUPS = {"peers": PEERS, "beside": BESIDE}
 ROWS = {
     **MEASUREMENTS,
@@ -234,6 +236,7 @@ ROWS = {
     "clients": measure_clients,
     "database": measure_database,
     "mariadb": measure_mariadb,
+    "sick": measure_sick,
 }
 
 
@@ -249,6 +252,7 @@ OTHER_ROWS = """These rows run only if you name them:
   cockpit          the time until Cockpit shows a change (needs root)
   database         PostgreSQL, compared with Patroni (needs root)
   mariadb          MariaDB, compared with PostgreSQL and with plain replication (needs root)
+  sick             sick disks and a dead port, compared with Patroni and keepalived (needs root)
   replicated-move  moves of PostgreSQL and Redis, compared with another build (needs root)
   windows          the Windows build under wine
   windows-move     moves under wine, compared with another failoverd.exe

@@ -77,19 +77,18 @@ def move_redis(cluster):
     return move_once(cluster)
 
 
+def drivers_of(program):
+    """The drivers of the source tree in which the program was built."""
+    for top in program.resolve().parents:
+        if (top / "drivers/driver.py").exists():
+            return top / "drivers"
+    raise LabError(f"no directory above {program} has the drivers of that build")
+
+
 def measure_replicated_moves(options):
     if reason := PostgresCluster.why_impossible():
         raise LabError(reason)
-    drivers = next(
-        (
-            top / "drivers"
-            for top in options.other.resolve().parents
-            if (top / "drivers/driver.py").exists()
-        ),
-        None,
-    )
-    if not drivers:
-        raise LabError(f"no directory above {options.other} has the drivers of that build")
+    drivers = drivers_of(options.other)
     rows = []
     for name, make, move in (
         ("PostgreSQL", postgresql_cluster, move_postgresql),

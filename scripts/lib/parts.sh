@@ -24,17 +24,17 @@ computing_release=(mutants packages systemd-image sanitizers-pure ansible window
 idle_release=(windows-sweeps)
 # netns keeps the processors busy, so the parts that run beside it are those that need them least.
 waiting_release=(netns keepalived routed systemd domain witness mixed services drivers
-	windows daemon chaos versions injection powershell unit)
+	windows daemon chaos partial versions injection powershell unit)
 alone_release=(sanitizers sanitizers-daemon daemon-timing netns-alone)
 
 computing_long=(packages search sim mutants contracts model unit-pure)
 alone_long=(unit sanitizers-daemon chaos netns netns-alone drivers services vm stores agents
-	injection fresh soak assumptions)
+	injection fresh soak partial endurance assumptions)
 
 computing_named=("${computing_release[@]}" model)
 idle_named=("${idle_release[@]}")
 waiting_named=("${waiting_release[@]}")
-alone_named=("${alone_release[@]}" vm stores agents fresh soak assumptions)
+alone_named=("${alone_release[@]}" vm stores agents fresh soak endurance assumptions)
 
 # How each set chooses among the tests of pytest: see tests/pytest.ini.
 declare -A markers_of=([quick]=smoke [ci]="(smoke or ci)" [release]="not long" [named]="not long")
@@ -47,7 +47,7 @@ declare -A directory_of=([daemon]=tests/daemon [sanitizers-daemon]=tests/daemon
 	[netns-alone]=tests/real/netns)
 # Any other part of pytest has the name of its folder.
 for folder in assumptions chaos drivers fresh mixed mixed/injection netns packages powershell \
-	systemd vm witness netns/{agents,domain,keepalived,routed,stores,versions} \
+	systemd vm witness netns/{agents,domain,endurance,keepalived,partial,routed,stores,versions} \
 	systemd/{ansible,services,soak}; do
 	directory_of[${folder##*/}]=tests/real/$folder
 done
@@ -91,9 +91,10 @@ packages_of() {
 		list+=(dnsmasq-base mariadb-server postgresql redis-server resource-agents systemd wget)
 		;;
 	drivers) list=("${packages_drivers[@]}") ;;
+	partial | endurance) list=("${packages_drivers[@]}" "${packages_writers[@]}" e2fsprogs) ;;
 	netns | mutants | versions)
 		list=("${packages_test[@]}" "${packages_drivers[@]}" "${packages_writers[@]}")
-		list+=(btrfs-progs)
+		list+=(btrfs-progs e2fsprogs)
 		[[ $1 != mutants || $set != long ]] || list=(python3-clang-22)
 		;;
 	stores) list=("${packages_stores[@]}" "${packages_test[@]}") ;;
@@ -356,6 +357,18 @@ part_ansible() {
 
 # Its log has a line for each minute.
 part_soak() { run_directory -s; }
+
+# The shards mostly wait, so each has a process. The log ends with a table of the faults.
+part_partial() {
+	[ "$set" != long ] || local -x FAILOVERD_CAMPAIGN_FAULTS=${FAILOVERD_CAMPAIGN_FAULTS:-100}
+	local -A processes=([long]=12)
+	run_directory --numprocesses "${processes[$set]:-3}"
+}
+
+part_endurance() {
+	pytest_part build "${directory_of[$part]}" -s
+	sed -n 's/^result: /  /p' "$log"
+}
 
 part_mixed() { build_windows && run_directory --dist loadgroup --numprocesses "$processors"; }
 

@@ -27,6 +27,7 @@ packages_packages=("${packages_debian[@]}" rpm xz-utils git gcc-mingw-w64-x86-64
 packages_machines=(qemu-system-x86 cpio)
 packages_stores=("${packages_machines[@]}" busybox-static nfs-ganesha nfs-ganesha-vfs
 	samba python3-fusepy)
+packages_contenders=(keepalived patroni python3-etcd etcd-server curl)
 packages_async=(redis-server rsync stunnel4)
 packages_drivers=(postgresql pgbackrest pgbouncer "${packages_async[@]}" acl attr openssl strace
 	mariadb-server mariadb-backup python3-pymysql)

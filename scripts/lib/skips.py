@@ -96,6 +96,10 @@ def lacks_groups_2():
     return "cgroup2" not in Path("/proc/filesystems").read_text()
 
 
+def lacks_throttle():
+    return not os.access("/sys/fs/cgroup/blkio/cgroup.procs", os.W_OK)
+
+
 def lacks_vlans():
     done = subprocess.run(
         [
@@ -155,6 +159,7 @@ EXCUSES = [
     (r"loop device", lacks_loop_devices),
     (r"no Btrfs", lacks_btrfs),
     (r"VLAN", lacks_vlans),
+    (r"throttled only", lacks_throttle),
     (r"version 2 control groups", lacks_groups_2),
     (r"control group", lacks_groups),
     (r"history of this project", lacks_history),

@@ -61,7 +61,9 @@ def why_impossible():
         if shutil.which(program) is None:
             return f"the program {program} is not installed"
     is_root = Path("/proc/self/uid_map").read_text().split() == ["0", "0", "4294967295"]
-    if not is_root or not os.access("/dev/loop-control", os.W_OK):
+    if not is_root:
+        return "only root can mount a disk"
+    if not os.access("/dev/loop-control", os.W_OK):
         return "no loop device may be used here"
     return None
 

@@ -113,6 +113,9 @@ class LittleMemory(Group):
         super().__init__(lab, name, "memory")
         self.set("memory.max" if self.is_new else "memory.limit_in_bytes", mib << 20)
 
+    def lift(self):
+        self.set(*(("memory.max", "max") if self.is_new else ("memory.limit_in_bytes", -1)))
+
 
 class Delegation(Group):
     """Of the newer kind: a daemon in it gives each process a group below, as in its unit."""
@@ -145,3 +148,15 @@ class Delegation(Group):
             for below in filter(Path.is_dir, self.directory.iterdir()):
                 below.rmdir()
         super().close()
+
+
+class Meter(Group):
+    """Counts the processor time of its processes, also of threads and children that have ended."""
+
+    def __init__(self, lab, name):
+        super().__init__(lab, name, "freezer" if Delegation.is_possible() else "cpuacct")
+
+    def seconds(self):
+        if self.is_new:
+            return int(self.get("cpu.stat").partition("usage_usec")[2].split()[0]) / 1e6
+        return int(self.get("cpuacct.usage")) / 1e9

@@ -24,7 +24,7 @@ from lab import (
 from lab.observe import SLOW_PERIOD_US
 
 #: The directories whose tests run servers that store data, and so get a real disk.
-ON_DISK = ("stores", "agents")
+ON_DISK = ("stores", "agents", "endurance")
 OPEN_CLUSTERS = []
 
 

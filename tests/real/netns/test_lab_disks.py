@@ -10,7 +10,7 @@ import pytest
 
 from lab import Lab, boottime, disks
 
-pytestmark = pytest.mark.skipif(disks.why_impossible() is not None, reason="needs loop devices")
+pytestmark = pytest.mark.skipif(bool(disks.why_impossible()), reason=disks.why_impossible() or "")
 
 
 @pytest.fixture
@@ -61,7 +61,7 @@ def test_a_write_passes_between_two_stalls(machine):
         assert writer.wait_end(10) == 0
 
 
-@pytest.mark.skipif(disks.why_no_throttle() is not None, reason="needs cgroup v1")
+@pytest.mark.skipif(bool(disks.why_no_throttle()), reason=disks.why_no_throttle() or "")
 def test_a_throttled_disk_is_slow(machine):
     host, disk = machine
     with disk.throttle(5):
