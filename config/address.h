@@ -7,20 +7,11 @@
 
 #include <stdint.h>
 
-/* The address families. daemon/platform asserts that they match its system, or translates them. */
-enum address_family { ADDRESS_IPV4 = 2, ADDRESS_IPV6 = 10 };
+#include "proto/base/ip_address.h"
 
 enum {
-	ADDRESS_BYTES = 16,
-	ADDRESS_BYTES_V4 = 4,
 	ADDRESS_TEXT_BYTES = 46, /* the longest address as text, with its terminating zero */
 	MAC_ADDRESS_BYTES = 6,   /* the size of a MAC address */
-};
-
-/* An IPv4 or IPv6 address without a port. */
-struct address {
-	uint8_t family;               /* an enum address_family */
-	uint8_t bytes[ADDRESS_BYTES]; /* network order; IPv4 uses the first 4, the rest are zero */
 };
 
 /* Parses dotted decimal without leading zeros, or IPv6. On failure *address is undefined. */
