@@ -10,7 +10,7 @@
 #include "config/probe.h"
 #include "config/role.h"
 #include "proto/base/backoff.h"
-#include "proto/policy/client_path.h"
+#include "proto/policy/reach.h"
 #include "proto/policy/disk_health.h"
 
 constexpr int HUNG_STOP_MS = 5000;
@@ -199,7 +199,7 @@ static void add_role(struct served_bound *bound, const struct terms *terms, uint
 		const struct served_failure way = failure_of(terms, role, place);
 
 		if (type_is_address(resource))
-			bound->port = span_ms(CLIENT_PATH_VERDICT_MS);
+			bound->port = reach_verdict(config->setup.timing);
 		else
 			bound->disk = span_ms(DISK_VERDICT_MS);
 		if (config_is_critical(config, role, place) &&

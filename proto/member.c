@@ -296,6 +296,10 @@ static void hear_of_host(struct step *step, const struct event *event)
 		in_sync_hear(step, event->as.copy.role, event->as.copy.status);
 	} else if (event->kind == EVENT_PENALTY) {
 		penalty_hear(step, event);
+	} else if (event->kind == EVENT_REACH) {
+		step->m->roles[event->as.reach.role].better_connected = event->as.reach.better;
+	} else if (event->kind == EVENT_SIDE) {
+		step->m->pair.side = event->as.side;
 	} else if (event->kind == EVENT_WATCHDOG) {
 		step->m->has_watchdog = event->as.has_watchdog;
 	} else if (event->kind == EVENT_WRITES) {
@@ -381,6 +385,8 @@ static void dispatch(struct step *step, const struct event *event)
 	case EVENT_WATCHDOG:
 	case EVENT_GATES:
 	case EVENT_RELEASE:
+	case EVENT_REACH:
+	case EVENT_SIDE:
 	case EVENT_WRITES:
 		hear_of_host(step, event);
 		break;

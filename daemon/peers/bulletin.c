@@ -35,6 +35,15 @@ struct bulletin_entry {
 
 /* --- the kinds of postings */
 
+static struct topic topic_of_network(const struct address *address)
+{
+	struct topic topic = {.kind = POSTING_REACH};
+
+	memcpy(&topic.role, address->bytes, sizeof topic.role);
+	memcpy(&topic.subject, address->bytes + sizeof topic.role, sizeof topic.subject);
+	return topic;
+}
+
 static struct topic topic_of(const struct posting *posting)
 {
 	switch (posting->kind) {
@@ -48,6 +57,8 @@ static struct topic topic_of(const struct posting *posting)
 		                      posting->as.resource.resource};
 	case POSTING_ACTIVITY:
 		return (struct topic){POSTING_ACTIVITY, posting->as.activity.role, 0};
+	case POSTING_REACH:
+		return topic_of_network(&posting->as.reach.network);
 	case POSTING_HOST:
 		break;
 	}
@@ -94,6 +105,8 @@ static bool is_same(const struct posting *a, const struct posting *b)
 		return is_same_resource(&a->as.resource, &b->as.resource);
 	case POSTING_ACTIVITY:
 		return is_same_activity(&a->as.activity, &b->as.activity);
+	case POSTING_REACH:
+		return false; /* each report is about a new round of questions */
 	case POSTING_HOST:
 		break;
 	}
@@ -111,6 +124,8 @@ static size_t bytes_of(const struct posting *posting)
 		return wire_resource_bytes(&posting->as.resource);
 	case POSTING_ACTIVITY:
 		return wire_activity_bytes(&posting->as.activity);
+	case POSTING_REACH:
+		return wire_reach_bytes(&posting->as.reach);
 	case POSTING_HOST:
 		break;
 	}
@@ -139,6 +154,9 @@ static struct place place_of(const struct heartbeat *page, enum posting_kind kin
 	case POSTING_ACTIVITY:
 		return (struct place){page->activity_count, ACTIVITIES_PER_PAGE, page->activities,
 		                      sizeof *page->activities};
+	case POSTING_REACH:
+		return (struct place){page->reach_count, REACH_REPORTS_PER_PAGE, page->reach,
+		                      sizeof *page->reach};
 	case POSTING_HOST:
 		break;
 	}
@@ -159,6 +177,9 @@ static void append(struct heartbeat *page, const struct posting *posting)
 		break;
 	case POSTING_ACTIVITY:
 		page->activities[page->activity_count++] = posting->as.activity;
+		break;
+	case POSTING_REACH:
+		page->reach[page->reach_count++] = posting->as.reach;
 		break;
 	case POSTING_HOST:
 		page->host = posting->as.host;
@@ -292,7 +313,7 @@ void bulletin_post_condition(struct bulletin *bulletin, uint64_t role,
 enum urgency {
 	URGENCY_HOST,   /* each page has the clock of the moment at which it was made */
 	URGENCY_MEMBER, /* a fault of the member decides the health that the others show */
-	URGENCY_MATCH,  /* a node yields its roles by the other nodes' matches */
+	URGENCY_MATCH,  /* a node yields its roles by the other nodes' matches and reach */
 	URGENCY_USUAL,
 };
 
@@ -300,9 +321,9 @@ static enum urgency urgency_of(struct topic topic)
 {
 	if (topic.kind == POSTING_CONDITION && topic.role == 0)
 		return URGENCY_MEMBER;
-	return topic.kind == POSTING_HOST    ? URGENCY_HOST
-	       : topic.kind == POSTING_MATCH ? URGENCY_MATCH
-	                                     : URGENCY_USUAL;
+	if (topic.kind == POSTING_MATCH || topic.kind == POSTING_REACH)
+		return URGENCY_MATCH;
+	return topic.kind == POSTING_HOST ? URGENCY_HOST : URGENCY_USUAL;
 }
 
 static bool goes_before(const struct bulletin_entry *a, const struct bulletin_entry *b)

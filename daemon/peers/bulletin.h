@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Exchanges what members post about themselves in the spare room of heartbeat pages: their host,
- * matches, conditions, resources and activities. No vote depends on a posting, so a full page only
- * delays it.
+ * matches, conditions, resources, activities and reach. No vote depends on a posting, so a full
+ * page only delays it.
  *
  * A part of the daemon posts what is true now, as often as it likes. The bulletin sends a posting
  * when it has changed, and repeats it once a second for as long as it is posted, which makes up for
@@ -19,9 +19,10 @@ enum posting_kind {
 	POSTING_MATCH,
 	POSTING_CONDITION,
 	POSTING_RESOURCE,
-	POSTING_ACTIVITY
+	POSTING_ACTIVITY,
+	POSTING_REACH
 };
-constexpr unsigned POSTING_KINDS = POSTING_ACTIVITY + 1;
+constexpr unsigned POSTING_KINDS = POSTING_REACH + 1;
 
 struct posting {
 	enum posting_kind kind;
@@ -31,6 +32,7 @@ struct posting {
 		struct condition_report condition;
 		struct resource_report resource;
 		struct activity_report activity;
+		struct reach_report reach;
 	} as;
 };
 
@@ -38,7 +40,7 @@ struct posting {
 struct topic {
 	enum posting_kind kind;
 	uint64_t role;    /* the id of the role of a condition, resource or activity; else 0 */
-	uint64_t subject; /* the id of a match or resource, or the code of a condition; else 0 */
+	uint64_t subject; /* identifies a match, resource, network or condition; else 0 */
 };
 
 struct posting_heard {

@@ -173,6 +173,16 @@ static void add_paths(const struct status_health *health, const struct status_so
 	}
 }
 
+static void add_clients(const struct status_health *health, const struct status_sources *from)
+{
+	const struct client_trouble *trouble;
+
+	for (unsigned i = 0; (trouble = client_watch_trouble(from->client_watch, i)) != nullptr; i++)
+		if (trouble->text[0] != '\0')
+			json_sentence(trouble->is_outage ? health->problems : health->risks, "%s",
+			              trouble->text);
+}
+
 static void add_peer(const struct status_health *health, const struct status_sources *from,
                      uint8_t peer, struct instant now)
 {
@@ -287,6 +297,7 @@ static void add_own(const struct status_health *health, const struct status_sour
 		add_role(health->risks, from, r);
 	for (uint8_t i = 0; i < config->resource_count; i++)
 		add_resource(health, from, i, now);
+	add_clients(health, from);
 	add_paths(health, from, now);
 	add_notices(health, from);
 	if (journal_is_failing(from->journal))

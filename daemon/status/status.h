@@ -27,6 +27,7 @@
 #include "daemon/readiness/self_check.h"
 #include "daemon/replica/copies.h"
 #include "daemon/resource/address/address_use.h"
+#include "daemon/resource/address/client_watch.h"
 #include "daemon/resource/engine/reannounce.h"
 #include "daemon/resource/engine/runner.h"
 #include "daemon/resource/standby/strays.h"
@@ -57,6 +58,7 @@ struct status_sources {
 	const struct copies *copies; /* may be NULL */
 	const struct strays *strays;
 	const struct address_use *address_use; /* may be NULL */
+	const struct client_watch *client_watch; /* may be NULL */
 	const struct bulletin *bulletin;
 	const struct resource_reports *resource_reports;
 	const struct activities *activities;

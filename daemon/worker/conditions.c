@@ -9,6 +9,7 @@
 #include "daemon/journal/events.h"
 #include "daemon/platform/platform.h"
 #include "daemon/worker/root.h"
+#include "proto/policy/fitness.h"
 
 /* --- for the member */
 
@@ -82,6 +83,10 @@ static void post_role(struct daemon *daemon, uint8_t r, struct instant now)
 			                        now);
 	(void)unfencer_problem(daemon->unfencer, r, unfencing, sizeof unfencing);
 	post(daemon, id, CONDITION_OWNER_FENCED, unfencing, now);
+	post(daemon, id, CONDITION_NETWORK,
+	     client_path_is_cut_off(&daemon->member, r, now) ? condition_text(CONDITION_NETWORK)
+	                                                     : "",
+	     now);
 	post(daemon, id, CONDITION_UNSTOPPED, runner_unstopped(daemon->runner, r), now);
 	if (daemon->copies != NULL)
 		post(daemon, id, CONDITION_COPY, copies_text(daemon->copies, r), now);

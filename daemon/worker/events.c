@@ -177,6 +177,7 @@ static void hear_page(struct daemon *daemon, const struct message *message)
 	if ((bulletin_hear(&daemon->bulletin, &daemon->page, sender, now) >> POSTING_MATCH & 1) !=
 	    0)
 		matcher_wake(daemon->matcher);
+	client_watch_hear(daemon->client_watch, &daemon->page, sender, now);
 	recorder_hear(daemon->recorder, message->body.bytes, message->body.length);
 	events_step(daemon, event);
 	journal_heartbeat(daemon->journal, &daemon->member, sender, roles_up, interrupted);
@@ -438,6 +439,7 @@ static void arm_deadline(uv_prepare_t *prepare)
 	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
 		if (conditions_weigh(daemon, r))
 			report_fitness(daemon, r);
+	client_watch_turn(daemon->client_watch, platform_now());
 	effects_send(daemon);
 	effects_prepare(daemon);
 	effects_observe(daemon);

@@ -43,6 +43,7 @@
  *   │  ├─ self_check           what `check` finds here now
  *   │  ├─ standby              watches and stops what other nodes own; whether it is installed
  *   │  ├─ address_use          whether the addresses of roles that are down are free
+ *   │  ├─ client_watch         whether clients can reach this node, and the owners
  *   │  ├─ remote               questions to other members, and answers to theirs
  *   │  ├─ tickler              the connections of addresses, for their next owner
  *   │  └─ control              the socket for commands; dispatcher answers what comes in
@@ -84,6 +85,7 @@
 #include "daemon/readiness/yield_record.h"
 #include "daemon/replica/copies.h"
 #include "daemon/resource/address/address_use.h"
+#include "daemon/resource/address/client_watch.h"
 #include "daemon/resource/address/tickle.h"
 #include "daemon/resource/engine/reannounce.h"
 #include "daemon/resource/engine/runner.h"
@@ -192,6 +194,7 @@ struct daemon {
 	struct self_check self_check;
 	struct standby *standby;
 	struct address_use *address_use; /* owned; NULL if no role of this node has an address */
+	struct client_watch *client_watch; /* likewise */
 	struct remote remote;
 	struct tickler *tickler;           /* owned; NULL if no address of this node has `tickle` */
 	struct journal_tail *journal_tail; /* owned */
@@ -239,6 +242,11 @@ void effects_observe(struct daemon *daemon);
  * that they delay no address or heartbeat. Called last before the event loop sleeps, and with
  * `is_urgent` when the loop has ended. */
 void effects_wake_writers(struct daemon *daemon, bool is_urgent);
+
+/* --- addresses.c */
+
+enum code addresses_open(struct daemon *daemon, struct error *error);
+void addresses_close(struct daemon *daemon);
 
 /* --- events.c; `context` is the daemon */
 

@@ -64,6 +64,7 @@ static struct status_sources status_sources(void *context)
 	    .copies = daemon->copies,
 	    .strays = &daemon->strays,
 	    .address_use = daemon->address_use,
+	    .client_watch = daemon->client_watch,
 	    .bulletin = &daemon->bulletin,
 	    .resource_reports = &daemon->resource_reports,
 	    .activities = &daemon->activities,
@@ -597,17 +598,6 @@ static enum code open_remote(struct daemon *daemon, struct error *error)
 	return code == CODE_OK ? remote_open(&daemon->remote, &settings, error) : code;
 }
 
-static enum code open_address_use(struct daemon *daemon, struct error *error)
-{
-	const struct address_use_settings settings = {.config = &daemon->config,
-	                                              .member = &daemon->member,
-	                                              .log = daemon->log,
-	                                              .loop = &daemon->loop,
-	                                              .guard = daemon->guard_link.settings.channel};
-
-	return address_use_open(&daemon->address_use, &settings, error);
-}
-
 static enum code open_rehearsals(struct daemon *daemon, struct error *error)
 {
 	return rehearsals_open(&daemon->rehearsals, &daemon->config.setup, &daemon->loop,
@@ -707,7 +697,7 @@ enum code wiring_open(struct daemon *daemon, enum wiring_phase phase, struct err
 	    {AFTER_RUNNER, open_notifier},
 	    {AFTER_RUNNER, open_states},
 	    {AFTER_RUNNER, open_self_check},
-	    {AFTER_RUNNER, open_address_use},
+	    {AFTER_RUNNER, addresses_open},
 	    {AFTER_RUNNER, open_rehearsals},
 	    {AFTER_RUNNER, open_suspension},
 	    {AFTER_RUNNER, open_remote},
@@ -764,8 +754,7 @@ void wiring_close(struct daemon *daemon)
 	self_check_close(&daemon->self_check);
 	standby_close(daemon->standby);
 	daemon->standby = NULL;
-	address_use_close(daemon->address_use);
-	daemon->address_use = NULL;
+	addresses_close(daemon);
 	matcher_close(daemon->matcher);
 	daemon->matcher = NULL;
 	if (daemon->runner != NULL)

@@ -49,8 +49,8 @@ static const char *refusal_text(uint8_t reason)
 static const char *release_text(uint8_t reason)
 {
 	static const char network[] =
-	    "no member hears this node on the network of the role's address, where another node is "
-	    "heard; check the cable, the port and its VLAN";
+	    "clients cannot reach this node on the network of the role's address, which works for "
+	    "another node; check the cable, the port and its VLAN";
 	static const char *const texts[RELEASE_REASONS] = {
 	    [RELEASE_MOVE] = "moved by an operator",
 	    [RELEASE_STOP] = "stopped by an operator",

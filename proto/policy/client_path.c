@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * An owner that is heard on one network, but not on the network of its address, keeps its votes
- * while no client reaches it: a cable with carrier at a dead switch port, or a wrong VLAN. The
- * other members know, and say in each echo on which paths they hear the owner. The owner hands over
- * the roles with an address in that network, as when its interface has no carrier, if both of these
- * hold for four heartbeats:
+ * while no client reaches it: a cable with carrier at a dead switch port, or a wrong VLAN. It then
+ * hands over the roles with an address in that network, as when its interface has no carrier.
+ *
+ * There are two ways to know. The daemon asks hosts on that network, and reports the nodes that
+ * reach what this node does not (reach.c). And if heartbeats use that network too, the other members
+ * say in each echo on which paths they hear the owner. Both of these must then hold for four
+ * heartbeats:
  *
  *   - some member that has an address in that network is heard, and every such member reports that
  *     it has not heard the owner there for a lease;
@@ -81,15 +84,24 @@ static bool is_off(const struct member *m, uint8_t r, struct instant now)
 
 void client_path_update(struct step *step, uint8_t r)
 {
+	const struct member *m = step->m;
 	struct role *role = &step->m->roles[r];
-	if (r >= step->m->setup->role_count || step->m->setup->roles[r].paths == 0)
+	const struct span doubt = span_times(m->timing.heartbeat, DOUBT_HEARTBEATS);
+	if (r >= m->setup->role_count)
 		return;
-	if (!is_off(step->m, r, step->now)) {
+	const uint16_t better =
+	    role->better_connected != 0 ? role->better_connected & rank_targets(m, r, step->now) : 0;
+	if (better == 0 && (m->setup->roles[r].paths == 0 || !is_off(m, r, step->now))) {
 		role->unheard_since = INSTANT_NEVER;
 		return;
 	}
 	if (role->unheard_since.ns == INSTANT_NEVER.ns)
 		role->unheard_since = step->now;
-	struct span doubt = span_times(step->m->timing.heartbeat, DOUBT_HEARTBEATS);
+	/* A successor that is not known to be better may be cut off too, and gets the time to say
+	 * so. */
+	const uint8_t best = better != 0 ? rank_best_other(m, r, step->now) : NO_MEMBER;
+	if (best != NO_MEMBER && set_has(better, best))
+		role->unheard_since =
+		    instant_earlier(role->unheard_since, instant_minus(step->now, doubt));
 	(void)step_reached(step, instant_plus(role->unheard_since, doubt));
 }

@@ -9,10 +9,6 @@
 
 #include "proto/state/step.h"
 
-/* The longest time from the death of the owner's port to the clients to the owner's decision to
- * hand the role over. */
-constexpr int CLIENT_PATH_VERDICT_MS = 2400;
-
 /* Records which members the sender hears on which paths, from the sender's newest page. */
 void client_path_hear(struct step *step, uint8_t sender, const struct heartbeat *page);
 /* Tracks since when this member has been unheard on a network of the role. Call it after a page. */

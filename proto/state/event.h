@@ -45,6 +45,8 @@ enum event_kind {
 	EVENT_PENALTY, /* the sum of the weights of the role's probes that fail on this host */
 	EVENT_COPY,    /* the status from the driver of the role's data; see member_copy_order */
 	EVENT_RELEASE, /* how long this host needs to stop the role after its lease has expired */
+	EVENT_REACH,   /* which nodes reach clients of the role that this node does not reach */
+	EVENT_SIDE, /* how this node stands on the clients' networks while its partner is silent */
 };
 
 enum { PENALTY_WHY_BYTES = 128 };
@@ -108,6 +110,11 @@ struct event {
 			uint8_t role;
 			struct span needed; /* 0: the cluster's release is enough */
 		} release;
+		struct {
+			uint8_t role;
+			uint16_t better; /* a bit for each index in setup.members */
+		} reach;
+		enum side side;
 		bool is_stray;
 		bool has_watchdog;
 		uint64_t gates;     /* a bit for each index in setup.roles */

@@ -72,6 +72,7 @@ struct pair {
 	bool is_gone;    /* the partner was off or had left when the pending generation was made */
 	bool is_stuck;   /* a disk write has taken a whole lease, which was logged */
 	bool has_warned; /* it was logged that the partner lost what it may have done alone */
+	enum side side;  /* see EVENT_SIDE */
 	uint64_t trial;  /* the snapshot that shows whether the disk works; 0: none */
 	struct instant stuck_at;
 	struct stamp heard;           /* the partner's newest page, as of the last step */
@@ -266,6 +267,7 @@ struct role {
 	struct record record;      /* the newest known record */
 	uint64_t record_write_seq; /* the first snapshot that contains `record` */
 
+	uint16_t better_connected;    /* see EVENT_REACH */
 	struct instant unheard_since; /* see client_path.c; INSTANT_NEVER if the node is heard */
 	struct instant added_until;   /* a new role waits for a preferred node; see candidacy.c */
 

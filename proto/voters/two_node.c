@@ -123,18 +123,37 @@ static bool needs_partner(const struct member *m, struct instant now)
 	return false;
 }
 
+/* Returns whether this node is worth more than its partner, as far as it can tell alone: it runs a
+ * role, or the partner is not known to serve one. */
+static bool deserves_first_turn(const struct member *m, struct instant now)
+{
+	bool partner_serves = false;
+	if (needs_partner(m, now))
+		return false;
+	for (uint8_t r = 0; r < m->setup->role_count; r++) {
+		const struct peer_role_report *heard = &m->peers[partner_of(m)].roles[r];
+		if (m->roles[r].claim.state == CLAIM_HOLDING && m->roles[r].host_effect == ALLOWS)
+			return true;
+		partner_serves |= heard->known && heard->report.claim == CLAIM_HOLDING;
+	}
+	return !partner_serves || m->pair.side == SIDE_WORKS_ALONE;
+}
+
 /*
  * Returns when this node may next fence. Two nodes that fence at the same time may both end up off.
  * So they take turns of `fence_delay`, counted from their last contact, beginning with the first
  * node of the file; and an agent is started only early in a turn. Roles, fitness and earlier
- * attempts play no part in whose turn it is, because the nodes may see those differently. But the
- * first node lets its first turn pass if it needs its partner's data.
+ * attempts play no part in whose turn it is, because the nodes may see those differently. But a
+ * node lets turns pass, so that the healthier one fences first: one if it may be cut off from the
+ * clients, and the first node one more unless it deserves the first turn.
  */
 static struct instant next_turn(const struct member *m, struct instant now)
 {
 	const struct span turn = m->setup->fence_delay, round = span_times(turn, 2);
 	const struct span early = span_plus(span_divided(turn, 10), m->timing.heartbeat);
-	const int before = m->setup->self == 0 && needs_partner(m, now) ? 2 : m->setup->self;
+	const int passed =
+	    (m->pair.side == SIDE_DOUBTED) + (m->setup->self == 0 && !deserves_first_turn(m, now));
+	const int before = m->setup->self + 2 * passed;
 	const struct instant first = instant_plus(
 	    m->pair.contact_until, span_plus(m->timing.heartbeat, span_times(turn, before)));
 	if (instant_before(now, first) || round.ns == 0)

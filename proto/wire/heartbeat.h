@@ -16,6 +16,7 @@
 #include "proto/base/setup.h"
 #include "proto/base/stamp.h"
 #include "proto/wire/activity_report.h"
+#include "proto/wire/reach_report.h"
 #include "proto/wire/copies.h"
 #include "proto/wire/reports.h"
 
@@ -300,6 +301,8 @@ struct heartbeat {
 	struct condition_report conditions[CONDITIONS_PER_PAGE];
 	uint8_t match_count;
 	struct match_report matches[MATCHES_PER_PAGE];
+	uint8_t reach_count;
+	struct reach_report reach[REACH_REPORTS_PER_PAGE];
 
 	/* Records of why roles changed, still encoded; proto/cause/ writes and reads them. */
 	uint16_t causes_length;

@@ -512,6 +512,11 @@ static bool has_resources(const struct heartbeat *heartbeat)
 	return heartbeat->resource_count > 0;
 }
 
+static bool has_reach(const struct heartbeat *heartbeat)
+{
+	return heartbeat->reach_count > 0;
+}
+
 static bool has_activities(const struct heartbeat *heartbeat)
 {
 	return heartbeat->activity_count > 0;
@@ -574,6 +579,7 @@ static const struct section {
     {12, REPORTS, false, "matches", has_matches, wire_put_matches, wire_get_matches},
     {14, REPORTS, false, "dropouts", has_dropouts, put_dropouts, get_dropouts},
     {24, REPORTS, false, "activities", has_activities, wire_put_activities, wire_get_activities},
+    {32, REPORTS, false, "reach", has_reach, wire_put_reach, wire_get_reach},
     {31, REPORTS, false, "causes", has_causes, wire_put_causes, wire_get_causes},
 };
 enum { SECTIONS = sizeof sections / sizeof sections[0] };

@@ -79,6 +79,7 @@ size_t wire_match_bytes(const struct match_report *report);
 size_t wire_condition_bytes(const struct condition_report *report);
 size_t wire_resource_bytes(const struct resource_report *report);
 size_t wire_activity_bytes(const struct activity_report *report);
+size_t wire_reach_bytes(const struct reach_report *report);
 
 /* Reads a body. Every count is bounded before use, unknown sections are skipped, a second section
  * of a known kind, a truncated one or a value out of range is CODE_INVALID (with text), and

@@ -10,7 +10,6 @@
 
 #include "config/load.h"
 #include "proto/base/count.h"
-#include "proto/policy/client_path.h"
 #include "proto/policy/disk_health.h"
 #include "tests/suite.h"
 
@@ -29,7 +28,7 @@ static const struct example {
 	int total_ms;
 	bool lacks_probe, needs_stop_command, may_stay;
 } examples[] = {
-    {"resources = ip\n" IP, .total_ms = CLIENT_PATH_VERDICT_MS},
+    {"resources = ip\n" IP, .total_ms = 4600},
     {BOTH PROCESS, DISK_VERDICT_MS + 30'000, .lacks_probe = true},
     {BOTH PROCESS PROBE "probe_weight = 1\n", DISK_VERDICT_MS + 30'000, .lacks_probe = true},
     {BOTH PROCESS PROBE, .total_ms = (4 * (18'000 + 5000)) + DELAYS_MS},

@@ -13,6 +13,7 @@ proto_tests = [
   'claim',
   'clear',
   'client_path',
+  'reach',
   'clock_correction',
   'clock_pause',
   'clone',

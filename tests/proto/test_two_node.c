@@ -274,6 +274,50 @@ START_TEST(a_node_whose_partner_has_the_only_current_copy_leaves_it_the_first_tu
 }
 END_TEST
 
+/* Returns the turn in which the node first fences, while `owner` has the role. */
+static int first_turn(uint8_t self, uint8_t owner, enum side side)
+{
+	for (int turn = 0; turn < 6; turn++) {
+		struct solo *s = pair_as(self);
+		s->setup.fence_delay = span_ms(10000);
+		s->m.pair.side = side;
+		s->m.roles[0].host_effect = ALLOWS;
+		s->m.roles[0].claim.state = owner == self ? CLAIM_HOLDING : CLAIM_NONE;
+		s->m.peers[!self].roles[0].known = true;
+		s->m.peers[!self].roles[0].report.claim =
+		    owner == !self ? CLAIM_HOLDING : CLAIM_NONE;
+		update(s);
+		solo_wait(s, LEASE_MS + 200 + 10000 * turn);
+		update(s);
+		const bool is_due = s->m.pair.is_due;
+		free(s);
+		if (is_due)
+			return turn;
+	}
+	ck_abort_msg("the node never fences");
+}
+
+START_TEST(the_healthier_node_fences_first_and_never_in_the_turn_of_the_other)
+{
+	for (uint8_t owner = A; owner <= B; owner++) {
+		const uint8_t idle = !owner;
+		for (enum side side = 0; side <= SIDE_DOUBTED; side++) {
+			ck_assert_int_eq(first_turn(owner, owner, side) % 2, owner);
+			ck_assert_int_eq(first_turn(idle, owner, side) % 2, idle);
+			ck_assert_int_lt(first_turn(owner, owner, side),
+			                 first_turn(idle, owner, SIDE_DOUBTED));
+		}
+		ck_assert_int_lt(first_turn(owner, owner, SIDE_WORKS),
+		                 first_turn(idle, owner, SIDE_WORKS));
+		ck_assert_int_lt(first_turn(owner, owner, SIDE_UNKNOWN),
+		                 first_turn(idle, owner, SIDE_UNKNOWN));
+		ck_assert_int_eq(first_turn(idle, owner, SIDE_WORKS_ALONE), idle);
+		ck_assert_int_lt(idle, first_turn(owner, owner, SIDE_DOUBTED));
+	}
+	ck_assert_int_eq(first_turn(A, NO_MEMBER, SIDE_UNKNOWN), 0);
+}
+END_TEST
+
 START_TEST(a_partner_that_was_never_heard_is_not_fenced)
 {
 	struct solo *s = pair_new();
@@ -408,6 +452,7 @@ int main(void)
 	    a_node_that_has_accepted_other_voters_does_not_fence,
 	    a_node_becomes_current_when_it_is_settled_and_its_partner_vouches,
 	    the_only_voter_is_current_without_an_answer,
+	    the_healthier_node_fences_first_and_never_in_the_turn_of_the_other,
 	    while_a_lease_rests_on_one_of_two_votes_only_the_partner_may_be_removed,
 	    only_a_node_that_is_not_current_warns_of_a_partner_without_its_state,
 	    a_new_process_of_the_partner_is_spared_for_the_longer_lease_of_the_two,

@@ -68,7 +68,7 @@ static void print_pair_time(const struct setup *setup)
 {
 	(void)printf(
 	    "\nA failed owner is replaced within %.3f s, plus one write to the disk and the "
-	    "time the resources need to start:\n  the promise, a heartbeat, a delay of "
+	    "time the resources need to start:\n  the promise, a heartbeat, two turns of "
 	    "%.0f s, and the timeouts of its fence agents\n  Nothing fails over while "
 	    "fencing fails, and a node that boots alone may have to wait for the other.\n"
 	    "  A witness avoids both, and is faster.\n",

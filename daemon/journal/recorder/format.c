@@ -371,6 +371,22 @@ static void pack_release(struct codec *codec, struct entry_history *history, str
 	varint_i64(codec, &entry->event.as.release.needed.ns);
 }
 
+static void pack_reach(struct codec *codec, struct entry_history *history, struct entry *entry)
+{
+	(void)history;
+	pack_role(codec, &entry->event.as.reach.role);
+	varint_bytes(codec, &entry->event.as.reach.better, sizeof entry->event.as.reach.better);
+}
+
+static void pack_side(struct codec *codec, struct entry_history *history, struct entry *entry)
+{
+	uint8_t side = (uint8_t)entry->event.as.side;
+
+	(void)history;
+	pack_index(codec, &side, SIDES);
+	entry->event.as.side = (enum side)side;
+}
+
 static void pack_copy(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
 	struct copy_status *status = &history->copy;
@@ -435,6 +451,7 @@ static pack_event *const events[] = {
     [EVENT_RESTARTED] = pack_restarted, [EVENT_STOP_FAILED] = pack_resources,
     [EVENT_WRITES] = pack_writes,       [EVENT_PENALTY] = pack_penalty,
     [EVENT_COPY] = pack_copy,           [EVENT_RELEASE] = pack_release,
+    [EVENT_REACH] = pack_reach,         [EVENT_SIDE] = pack_side,
 };
 enum { EVENT_KINDS = sizeof events / sizeof events[0] };
 

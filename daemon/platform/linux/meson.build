@@ -3,6 +3,7 @@
 platform_sources = files(
   '../blocking.c',
   '../common.c',
+  '../neighbourhood.c',
   '../watchdog_pace.c',
   'clock.c',
   'console.c',
@@ -24,6 +25,7 @@ platform_sources = files(
   'net/flow_targets.c',
   'net/interface.c',
   'net/netlink.c',
+  'net/neighbours.c',
   'net/ping.c',
   'net/port_reservation.c',
   'net/routes.c',

@@ -3,6 +3,7 @@
 platform_sources = files(
   '../blocking.c',
   '../common.c',
+  '../neighbourhood.c',
   '../gate_absent.c',
   'canary.c',
   'clock.c',
@@ -30,6 +31,7 @@ platform_sources = files(
   'net/gate.c',
   'net/interface.c',
   'net/kept_ports.c',
+  'net/neighbours.c',
   'net/ping.c',
   'net/port_reservation.c',
   'net/routes.c',

@@ -3,6 +3,8 @@
  * Gratuitous ARP, neighbour advertisements, and detection of address conflicts. The caller decides
  * when to send.
  */
+#include "daemon/platform/linux/net/announce.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/if_ether.h>
@@ -202,14 +204,16 @@ static void frame_advertisement(struct frame frames[ANNOUNCEMENT_FORMS], const u
 	advertisement_form(&frames[1], mac, address, router, 2);
 }
 
-/* Builds a neighbour solicitation that asks which host has the IPv6 address. The source is the
- * link-local address derived from our MAC address: the reply to an unspecified source goes to all
- * nodes, which would believe it. */
-static void frame_solicitation(struct frame *frame, const uint8_t mac[6], const uint8_t address[16])
+/* Builds a neighbour solicitation that asks which host has the IPv6 address. Without a `source`, it
+ * has the link-local address derived from our MAC address: the reply to an unspecified source goes
+ * to all nodes, which would believe it. */
+static void frame_solicitation(struct frame *frame, const uint8_t mac[6], const uint8_t address[16],
+                               const uint8_t *source)
 {
 	uint8_t from[16] = {0xfe, 0x80}, to[16] = {0xff, 0x02, [11] = 1, [12] = 0xff};
 	const struct discovery discovery = {
-	    .type = SOLICITATION, .option = OPTION_SOURCE_MAC, .from = from, .to = to};
+	    .type = SOLICITATION, .option = OPTION_SOURCE_MAC,
+	    .from = source != NULL ? source : from, .to = to};
 	memcpy(from + 8, mac, 3);
 	from[8] ^= 2; /* invert the universal/local bit (RFC 4291, appendix A) */
 	from[11] = 0xff;
@@ -281,10 +285,10 @@ static struct network_frames *announce_frames(struct network *network,
 	return address->family == AF_INET ? &network->arp : &network->ipv6;
 }
 
-static int send_frame(int fd, const struct link *link, const struct frame *frame)
+static int send_frame(int fd, unsigned index, const struct frame *frame)
 {
 	struct sockaddr_ll to = {
-	    .sll_family = AF_PACKET, .sll_ifindex = (int)link->index, .sll_halen = ETH_ALEN};
+	    .sll_family = AF_PACKET, .sll_ifindex = (int)index, .sll_halen = ETH_ALEN};
 	memcpy(to.sll_addr, frame->bytes, ETH_ALEN);
 	ssize_t sent = sendto(fd, frame->bytes, frame->length, MSG_DONTWAIT,
 	                      (const struct sockaddr *)&to, sizeof to);
@@ -301,7 +305,7 @@ static void make_frames(struct frame frames[ANNOUNCEMENT_FRAMES], const struct l
 		frame_arp_probe(&frames[ANNOUNCEMENT_FORMS], link->mac, bytes);
 	} else {
 		frame_advertisement(frames, link->mac, bytes, routes(link->name));
-		frame_solicitation(&frames[ANNOUNCEMENT_FORMS], link->mac, bytes);
+		frame_solicitation(&frames[ANNOUNCEMENT_FORMS], link->mac, bytes, NULL);
 	}
 }
 
@@ -325,7 +329,7 @@ enum code network_announce(struct network *network, const struct network_address
 	make_frames(frames, &link, address);
 	int reason = 0;
 	for (int i = 0; i < ANNOUNCEMENT_FRAMES; i++) {
-		int failed = send_frame(out->fd, &link, &frames[i]);
+		int failed = send_frame(out->fd, link.index, &frames[i]);
 		reason = failed != 0 ? failed : reason;
 	}
 	if (reason == 0)
@@ -359,14 +363,36 @@ static bool find_sender(const struct link *link, const struct address *to, uint8
 	return memcmp(sender, to->bytes, sizeof own.sin_addr) != 0;
 }
 
+bool announce_find_mac(struct network *network, unsigned index, uint8_t mac[MAC_ADDRESS_BYTES])
+{
+	const struct network_address place = {.index = index};
+	struct link link;
+	struct ifreq request = {0};
+	if (index == 0 || announce_find_link(network, &place, &link, NULL) != CODE_OK)
+		return false;
+	memcpy(mac, link.mac, sizeof link.mac);
+	memcpy(request.ifr_name, link.name, sizeof link.name);
+	return link.type == ARPHRD_ETHER && ioctl(network->control, SIOCGIFFLAGS, &request) == 0 &&
+	       (request.ifr_flags & IFF_NOARP) == 0;
+}
+
+int announce_ask(int fd, const struct asker *asker, const struct address *address)
+{
+	struct frame frame;
+	const uint8_t *source = asker->source.family != 0 ? asker->source.bytes : NULL;
+	if (address->family == AF_INET)
+		frame_arp_request(&frame, asker->mac, address->bytes, asker->source.bytes);
+	else
+		frame_solicitation(&frame, asker->mac, address->bytes, source);
+	return send_frame(fd, asker->index, &frame);
+}
+
 /* Sends an ordinary request rather than an ARP probe: a host that is adding the address treats a
  * probe as a conflict and gives the address up (RFC 5227, section 2.1.1), and the packet gate lets
  * no probe leave a host without a claim. */
 enum code network_inquire(struct network *network, const struct network_address *address)
 {
 	struct link link;
-	struct frame frame;
-	uint8_t sender[4];
 	struct network_frames *out = announce_frames(network, &address->address);
 	enum code code = announce_find_link(network, address, &link, NULL);
 	if (code == CODE_OK)
@@ -374,13 +400,12 @@ enum code network_inquire(struct network *network, const struct network_address 
 		                                 : CODE_UNSUPPORTED;
 	if (code != CODE_OK)
 		return code;
-	if (address->address.family != AF_INET)
-		frame_solicitation(&frame, link.mac, address->address.bytes);
-	else if (find_sender(&link, &address->address, sender))
-		frame_arp_request(&frame, link.mac, address->address.bytes, sender);
-	else
+	struct asker asker = {.index = link.index};
+	memcpy(asker.mac, link.mac, sizeof link.mac);
+	if (address->address.family == AF_INET &&
+	    !find_sender(&link, &address->address, asker.source.bytes))
 		return CODE_NOT_FOUND;
-	return send_frame(out->fd, &link, &frame) == 0 ? CODE_OK : CODE_SYSTEM;
+	return announce_ask(out->fd, &asker, &address->address) == 0 ? CODE_OK : CODE_SYSTEM;
 }
 
 /* Conflict detection. All addresses of a family share one socket on all interfaces, whose filter

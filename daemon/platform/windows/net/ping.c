@@ -3,7 +3,7 @@
  * Pings by ICMP echo and by neighbour resolution, both of which Windows allows any user. Both calls
  * block, so each target gets one thread for each.
  */
-#include "daemon/platform/windows/net/network.h"
+#include "daemon/platform/windows/net/ping.h"
 
 #include <icmpapi.h>
 #include <stdlib.h>
@@ -115,15 +115,35 @@ static bool is_permanent(const struct request *request)
 
 /* Resolves the neighbour's MAC address. This flushes its cache entry, so the answer is fresh; it is
  * therefore done only if ICMP gets no reply, and never for a static entry. */
+static bool resolves(const struct request *request)
+{
+	MIB_IPNET_ROW2 row = {.Address = request->to, .InterfaceIndex = request->link};
+	return !is_permanent(request) && request->api->resolve(&row, &request->source) == NO_ERROR &&
+	       row.State == NlnsReachable;
+}
+
 static DWORD WINAPI resolve(void *context)
 {
 	const struct request *request = context;
-	MIB_IPNET_ROW2 row = {.Address = request->to, .InterfaceIndex = request->link};
 	if (WaitForSingleObject(request->answered, PING_AGAIN_MS / 5) == WAIT_TIMEOUT &&
-	    !is_permanent(request) && request->api->resolve(&row, &request->source) == NO_ERROR &&
-	    row.State == NlnsReachable)
+	    resolves(request))
 		(void)SetEvent(request->answered);
 	return 0;
+}
+
+enum code ping_neighbour(const struct ip_api *api, unsigned index, const struct address *from,
+                         const struct address *to)
+{
+	struct request request = {.api = api, .link = index, .limit_ms = PING_AGAIN_MS / 5};
+	(void)sockaddr_fill(to, 0, &request.to);
+	(void)sockaddr_fill(from, 0, &request.source);
+	if (address_is_link_local(to))
+		request.to.Ipv6.sin6_scope_id = index;
+	request.from = request.source;
+	if ((to->family == ADDRESS_IPV4 ? echo_v4(&request) : echo_v6(&request)) ||
+	    (api->resolve != NULL && resolves(&request)))
+		return CODE_OK;
+	return request.shortage != 0 ? CODE_UNSUPPORTED : CODE_TIMEOUT;
 }
 
 /* Finds the route to the target. Returns NULL, or the reason why the target cannot be pinged. */

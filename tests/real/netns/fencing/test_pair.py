@@ -67,7 +67,7 @@ def test_the_survivor_takes_over_once_the_owner_is_off_and_goes_on_after_its_reb
         lambda: cluster.command("beta", "status")[1],
     )
     out = cluster.command("beta", "check")[1]
-    assert "within 27.751 s" in out and "fence alpha" in out, out
+    assert "within 32.751 s" in out and "fence alpha" in out, out
     code, out, _ = cluster.command("beta", "quorum")
     assert code == 0 and "fences it and continues alone" in out and "web: beta" in out, out
     off = cluster.power_off("alpha")
@@ -125,6 +125,24 @@ def test_in_a_partition_the_first_node_wins_and_the_other_waits_after_its_boot(p
     cluster.heal()
     pair.wait_state("ready", *NODES)
     assert cluster.status("alpha").epoch("web") == epoch and pair.prober.changes() == ["alpha"]
+
+
+@pytest.mark.parametrize(
+    "owner, unplugged", [("beta", "alpha"), ("alpha", "alpha"), ("beta", "beta")]
+)
+def test_the_node_that_is_cut_off_is_fenced_by_the_other(pair, owner, unplugged):
+    cluster = pair.cluster
+    cluster.must("alpha", "move", "web", owner, "--wait")
+    pair.prober.wait_owner(owner)
+    assert cluster.holds_for(12, lambda: pair.asked() == [])  # the nodes find the client
+    cluster.switch.unplug(unplugged)
+    assert cluster.wait_for(pair.asked, "a node fences") == [unplugged]
+
+
+def test_if_only_the_heartbeats_fail_the_owner_fences_the_idle_first_node(pair):
+    pair.cluster.must("alpha", "move", "web", "beta", "--wait")
+    pair.cluster.isolate("beta")
+    assert pair.cluster.wait_for(pair.asked, "a node fences") == ["alpha"]
 
 
 def test_after_a_restart_of_the_switch_only_one_node_fences(pair):

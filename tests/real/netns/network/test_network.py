@@ -192,7 +192,7 @@ def test_an_owner_that_nobody_hears_on_the_network_of_its_address_hands_over(mak
     assert took <= cluster.lease + 5 * cluster.heartbeat + 1.0, took
     print(f"back after {took:.2f} s")
     cluster.wait_log(
-        "alpha", "no member hears this node on the network of the role's address", since
+        "alpha", "clients cannot reach this node on the network of the role's address", since
     )
     assert cluster.status("alpha").owner("web") == "beta"
     code, _, err = cluster.command("w1", "move", "web", "alpha", "--wait")
