@@ -163,6 +163,7 @@ optional_sources = files(
   'replica/environment.c',
   'replica/resident.c',
   'replica/secret.c',
+  'replica/server.c',
   'replica/status.c',
   'vote_store/cell.c',
   'vote_store/cell_store.c',

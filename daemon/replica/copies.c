@@ -51,7 +51,10 @@ static enum code find_or_add(struct copies *copies, const char *name, struct cop
 	copy->stirred_at = platform_now();
 	memcpy(copy->name, name, sizeof copy->name);
 	copy->timer = timer_open(copies->context.loop, copy_turn, copy);
-	return copy->timer != NULL ? CODE_OK : error_set(error, CODE_SYSTEM, "out of memory");
+	copy->kill_timer = timer_open(copies->context.loop, copy_watch_demotion, copy);
+	return copy->timer != NULL && copy->kill_timer != NULL
+	           ? CODE_OK
+	           : error_set(error, CODE_SYSTEM, "out of memory");
 }
 
 static enum code open_driver(struct copies *copies, struct copy *copy,
@@ -180,6 +183,7 @@ void copies_close(struct copies *copies)
 		driver_close(copies->all[i]->driver);
 		driver_close(copies->all[i]->next);
 		timer_close(copies->all[i]->timer);
+		timer_close(copies->all[i]->kill_timer);
 		copy_secret_close(&copies->all[i]->secret);
 		free(copies->all[i]);
 	}
@@ -229,6 +233,8 @@ const char *copies_text(const struct copies *copies, uint8_t role)
 		const struct copy *copy = copies->all[i];
 		if (copy->role != role)
 			continue;
+		if (copy_server_text(&copy->server) != nullptr)
+			return copy_server_text(&copy->server);
 		if (copy_lacks_secret(copy, &copy->seen))
 			return "waiting for the replication secret from the primary's daemon";
 		if (instant_before(platform_now(), copy->command_trouble_until))

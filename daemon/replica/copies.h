@@ -94,13 +94,17 @@ struct copy_client {
 	              const char *why);
 	/* Called when `promote` has reported progress. */
 	void (*progressed)(struct resource *resource);
+	/* Called with GOAL_DEMOTE when no status shows the demotion, but the copy can acknowledge
+	 * nothing more; see proto/replica/silence.c. */
+	void (*silenced)(struct resource *resource);
 };
 
 /* Sets the copy's goal. `client` is borrowed until the goal is GOAL_NONE. Returns false, and
  * changes nothing, if another client has set a goal. */
 bool copy_aim(struct copy *copy, const struct copy_client *client, enum copy_goal goal);
 /* Called when the lease has ended: replaces a graceful `demote` by an immediate one. If that
- * `demote` fails, or takes longer than a nonzero `limit`, the server is killed. */
+ * `demote` fails, or takes longer than `limit`, the server is killed. A `limit` of 0 is none,
+ * unless the driver has named its server's process. */
 void copy_hurry(struct copy *copy, struct span limit);
 /* Returns whether the last status shows a primary that has restarted itself as a replica. */
 bool copy_is_recovering(const struct copy *copy);

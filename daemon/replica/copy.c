@@ -33,6 +33,9 @@ enum {
 	/* After the lease has ended, `demote` gets at least this long before the server is killed,
 	 * however short the release is: a killed server may lose data. */
 	HURRY_LEAST_MS = 1000,
+	/* How often a killed server is looked at. The driver has this long to confirm the demotion
+	 * first, which keeps a sound copy from being reported as unresponsive. */
+	KILLED_POLL_MS = 250,
 	COMMAND_TROUBLE_MS = 5000,
 	SENTENCE_BYTES = DETAIL_BYTES + 3 * NAME_BYTES + 64,
 };
@@ -135,7 +138,7 @@ bool copy_lacks_secret(const struct copy *copy, const struct copy_order *order)
 	       order->primary != NO_MEMBER && !copy->secret.exchange.is_confirmed;
 }
 
-static enum copy_verb choose(const struct copy *copy, const struct copy_order *order)
+static enum copy_verb wanted_verb(const struct copy *copy, const struct copy_order *order)
 {
 	const struct copies_hooks *hooks = &copy->settings->hooks;
 	if (copy->goal == GOAL_DEMOTE)
@@ -152,6 +155,14 @@ static enum copy_verb choose(const struct copy *copy, const struct copy_order *o
 	    (copy->goal == GOAL_PRIMARY || hooks->is_maintained(hooks->context, copy->role)))
 		return VERB_STATUS;
 	return copy_lacks_secret(copy, order) ? VERB_STATUS : order->verb;
+}
+
+/* A killed process may yet finish a write, so nothing else may use the data until it exits. */
+static enum copy_verb choose(const struct copy *copy, const struct copy_order *order)
+{
+	const enum copy_verb verb = wanted_verb(copy, order);
+	return copy->server.is_stuck && verb != VERB_DEMOTE && verb != VERB_STOP ? VERB_STATUS
+	                                                                         : verb;
 }
 
 static struct instant status_due(const struct copy *copy, const struct copy_order *order)
@@ -244,8 +255,11 @@ static void note_attempt(struct copy *copy, enum copy_verb verb, const struct co
 	attempt->began_at = platform_now();
 }
 
-static void kill_server(const struct copy *copy)
+static void kill_server(struct copy *copy)
 {
+	copy->has_killed = true;
+	copy->kill_at = INSTANT_NEVER;
+	timer_set(copy->kill_timer, span_ms(KILLED_POLL_MS));
 	if (driver_kill_server(copy->driver))
 		log_write(copy->settings->log, LEVEL_WARNING,
 		          "resource %s: this node's copy of the data may still be a primary: "
@@ -263,6 +277,8 @@ static void run(struct copy *copy, enum copy_verb verb, const struct copy_order 
 		copy->goal = GOAL_PRIMARY;
 	if (verb == VERB_DEMOTE && copy->is_hurried && copy->has_demoted)
 		kill_server(copy);
+	if (driver_verb_starts_server(verb, order))
+		copy_server_forget(&copy->server);
 	copy->has_demoted |= verb == VERB_DEMOTE && copy->goal == GOAL_DEMOTE;
 	copy->is_running = true;
 	copy->verb = verb;
@@ -290,6 +306,7 @@ static void end_driver(struct copy *copy)
 	copy->is_outgoing = copy->is_running = copy->is_recorded = false;
 	copy->needs_status = true;
 	copy->status = (struct copy_status){0};
+	copy->server = (struct copy_server){0};
 	copy->misses = 0;
 	copy->trouble[0] = copy->detail[0] = '\0';
 	memset(copy->attempts, 0, sizeof copy->attempts);
@@ -306,28 +323,78 @@ static bool is_over(const struct copy *copy)
 	       (stop->pause.ns != 0 && !stop->order.is_requested && !copy->needs_status);
 }
 
-/* Kills the server if a hurried `demote` is overdue. The verb keeps running, because it may have
- * more to clean up than the server, such as a mount. */
-static void watch_demotion(struct copy *copy)
+/* --- a demotion that does not end */
+
+static struct copy_status no_status(const struct copy *copy, struct instant asked_at)
 {
-	const struct instant now = platform_now();
-	if (!copy->is_hurried || copy->kill_at.ns == INSTANT_NEVER.ns)
-		return;
-	if (instant_before(now, copy->kill_at)) {
-		timer_set(copy->timer, instant_since(copy->kill_at, now));
-		return;
-	}
-	copy->kill_at = INSTANT_NEVER;
-	kill_server(copy);
+	return (struct copy_status){.state = COPY_UNRESPONSIVE,
+	                            .asked_at = asked_at,
+	                            .is_async = copy->status.is_async,
+	                            .has_kept = copy->status.has_kept,
+	                            .data = copy->status.data,
+	                            .follows = NO_MEMBER};
 }
+
+/* Ends the demotion without the driver. The running verb continues, and is followed by a status. */
+static void report_silence(struct copy *copy, struct server_facts server)
+{
+	const struct copies_hooks *hooks = &copy->settings->hooks;
+	log_write(copy->settings->log, LEVEL_WARNING,
+	          "resource %s: counts as down, although the driver has not confirmed that: %s",
+	          copy->name,
+	          server.is_killed ? "all processes of its server are killed"
+	                           : "its server acknowledges nothing without the replicas");
+	copy->status = no_status(copy, platform_now());
+	copy->status.wall_s = (uint32_t)wall_clock_s();
+	if (!copy->is_outgoing)
+		hooks->heard(hooks->context, copy->role, &copy->status);
+	if (copy->goal == GOAL_DEMOTE)
+		copy->client->silenced(copy->client->resource);
+}
+
+/* Kills the server if a hurried `demote` is overdue, and then waits for the proof that the server
+ * is silent. The verb keeps running, because it may have more to clean up than the server, such as
+ * a mount. */
+void copy_watch_demotion(void *context)
+{
+	struct copy *copy = context;
+	const struct instant now = platform_now();
+	if (!copy->is_hurried)
+		return;
+	if (copy->has_killed && copy->server.is_only_processes) {
+		const struct server_facts server = copy_server_look(&copy->server);
+		if (silence_is_proven(copy->settings->member,
+		                      copy->is_outgoing ? ROLES_MAX : copy->role, server))
+			report_silence(copy, server);
+		else
+			timer_set(copy->kill_timer, span_ms(KILLED_POLL_MS));
+	} else if (instant_before(now, copy->kill_at)) {
+		if (copy->kill_at.ns != INSTANT_NEVER.ns)
+			timer_set(copy->kill_timer, instant_since(copy->kill_at, now));
+	} else if ((copy->is_running && copy->verb != VERB_STATUS) ||
+	           copy->server.is_only_processes) {
+		kill_server(copy);
+	}
+}
+
+/* Looks for killed processes, unless the last status came from a running server. */
+static void look_for_remains(struct copy *copy)
+{
+	const enum copy_state state = copy->status.state;
+	if (state == COPY_REPLICA || state == COPY_PRIMARY || state == COPY_DIVERGED ||
+	    state == COPY_STARTING)
+		copy->server.is_stuck = false;
+	else
+		(void)copy_server_look(&copy->server);
+}
+
+/* --- each turn */
 
 static void watch(struct copy *copy, const struct copy_order *order)
 {
 	char line[DETAIL_BYTES];
 	if (is_obsolete(copy, order))
 		(void)driver_cancel(copy->driver);
-	else
-		watch_demotion(copy);
 	if (copy->verb != VERB_REBUILD)
 		return;
 	driver_progress(copy->driver, line);
@@ -351,6 +418,7 @@ void copy_turn(void *context)
 		copy->stirred_at = now;
 	copy->seen = order;
 	copy_secret_update(&copy->secret, &order);
+	look_for_remains(copy);
 	const enum copy_verb verb = choose(copy, &order);
 	const struct instant due =
 	    verb == VERB_STATUS ? INSTANT_NEVER : verb_due(copy, verb, &order);
@@ -538,12 +606,7 @@ static void miss(struct copy *copy, const struct driver_result *result)
 	if (++copy->misses < driver_config(copy->driver)->status_fall && !copy->is_outgoing &&
 	    copy->goal != GOAL_DEMOTE)
 		return;
-	report(copy, (struct copy_status){.state = COPY_UNRESPONSIVE,
-	                                  .asked_at = result->status.asked_at,
-	                                  .is_async = copy->status.is_async,
-	                                  .has_kept = copy->status.has_kept,
-	                                  .data = copy->status.data,
-	                                  .follows = NO_MEMBER});
+	report(copy, no_status(copy, result->status.asked_at));
 }
 
 void copy_ended(void *context, const struct driver_result *result)
@@ -565,6 +628,7 @@ void copy_ended(void *context, const struct driver_result *result)
 		journal(copy, CHANGE_KEPT, result->kept);
 	if (result->has_status) {
 		copy->misses = 0;
+		copy_server_hear(&copy->server, result->process);
 		copy->is_recovering = result->is_recovering;
 		copy->fails_to_archive = result->fails_to_archive;
 		copy->throttles[VERB_STATUS] = (struct log_throttle){0};
@@ -602,8 +666,13 @@ bool copy_aim(struct copy *copy, const struct copy_client *client, enum copy_goa
 		return true;
 	copy->client = goal != GOAL_NONE ? client : NULL;
 	copy->goal = goal;
-	copy->is_hurried = false;
+	copy->is_hurried = copy->has_killed = false;
 	demote_anew(copy);
+	/* A driver that gives no status will hardly manage an orderly `demote`, and the replicas of
+	 * a synchronous primary need none. */
+	if (goal == GOAL_DEMOTE && copy->status.state == COPY_UNRESPONSIVE &&
+	    !copy->status.is_async && copy->server.is_only_processes)
+		copy_hurry(copy, span_ms(HURRY_LEAST_MS));
 	return true;
 }
 
@@ -614,12 +683,13 @@ void copy_hurry(struct copy *copy, struct span limit)
 		copy->kill_at = INSTANT_NEVER;
 		demote_anew(copy);
 	}
-	if (limit.ns == 0)
+	if (limit.ns == 0 && !copy->server.is_only_processes)
 		return;
 	if (limit.ns < span_ms(HURRY_LEAST_MS).ns)
 		limit = span_ms(HURRY_LEAST_MS);
 	copy->kill_at = instant_earlier(copy->kill_at, instant_plus(platform_now(), limit));
-	wake(copy);
+	if (!copy->has_killed)
+		timer_set(copy->kill_timer, instant_since(copy->kill_at, platform_now()));
 }
 
 bool copy_is_recovering(const struct copy *copy)

@@ -9,6 +9,7 @@
 #include "daemon/replica/copies.h"
 #include "daemon/replica/driver.h"
 #include "daemon/replica/secret.h"
+#include "daemon/replica/server.h"
 
 /* The last run of a driver verb. */
 struct attempt {
@@ -28,6 +29,7 @@ struct copy {
 	/* after a configuration change, replaces `driver` once the copy has stopped */
 	struct driver *next;
 	struct timer *timer;
+	struct timer *kill_timer; /* owned; runs while a demotion is hurried */
 	/* Borrowed: the role's copy under its previous resource name, and under its new name. Both
 	 * may use the same data and ports, so the successor runs nothing until the former copy has
 	 * stopped. */
@@ -39,10 +41,12 @@ struct copy {
 
 	const struct copy_client *client; /* the resource that set the goal; NULL with GOAL_NONE */
 	enum copy_goal goal;
-	bool is_hurried;  /* the lease has ended, so `demote` must be immediate; see copy_hurry */
+	bool is_hurried;  /* `demote` must be immediate; see copy_hurry */
 	bool has_demoted; /* `demote` has run since it became the goal, or since copy_hurry */
 	/* After copy_hurry: the time at which the server is killed if `demote` is still running. */
 	struct instant kill_at;
+	bool has_killed; /* the daemon has tried to kill the server since the goal was set */
+	struct copy_server server;
 
 	bool is_running;
 	enum copy_verb verb;     /* the verb that is running, or that ran last */
@@ -72,8 +76,9 @@ struct copy {
 	struct log_throttle throttles[COPY_VERBS];
 };
 
-/* The callbacks of a copy's timer and drivers. */
+/* The callbacks of a copy's timers and drivers. */
 void copy_turn(void *copy);
+void copy_watch_demotion(void *copy);
 void copy_ended(void *copy, const struct driver_result *result);
 void copy_progressed(void *copy);
 /* Checks one copy for a new order from the member; any resulting work is done later, from the event

@@ -166,6 +166,7 @@ static void take_result(struct driver *driver, struct task_end end, const char *
 	result->has_status = end.exited && code == CODE_OK;
 	result->status = driver->reader.status;
 	result->status.asked_at = asked_at;
+	result->process = (int64_t)driver->reader.process;
 	result->is_unready = driver->reader.is_unready;
 	result->is_recovering = driver->reader.is_recovering;
 	result->fails_to_archive = driver->reader.fails_to_archive;
@@ -461,9 +462,14 @@ static void on_timer(void *context)
 	fail(driver, reason);
 }
 
+bool driver_verb_starts_server(enum copy_verb verb, const struct copy_order *order)
+{
+	return verb == VERB_START || (verb == VERB_PROMOTE && order->position != 0);
+}
+
 static enum slot_name slot_for(enum copy_verb verb, const struct copy_order *order)
 {
-	if (verb == VERB_START || (verb == VERB_PROMOTE && order->position != 0))
+	if (driver_verb_starts_server(verb, order))
 		return FOR_SERVER;
 	return verb == VERB_STATUS ? FOR_STATUS : verb == VERB_DEMOTE ? FOR_DEMOTE : FOR_THE_REST;
 }

@@ -17,6 +17,7 @@ struct driver_result {
 	bool is_unready;           /* the printed status has ready=no */
 	bool is_recovering;        /* the printed status has recovering=yes */
 	bool fails_to_archive;     /* the printed status has archiving-fails=yes */
+	int64_t process;           /* the value of process= in the printed status, or 0 */
 	struct copy_status status; /* the status that the driver printed, plus `asked_at` */
 	char detail[DETAIL_BYTES]; /* the value of detail= in the printed status */
 	/* the verb's last human-readable line, or another description of the failure, or "" */
@@ -54,6 +55,8 @@ enum code driver_adopt(struct driver *driver, struct error *error);
  * has finished. */
 void driver_run(struct driver *driver, enum copy_verb verb, const struct copy_order *order,
                 struct resource_reason reason);
+/* Returns whether the verb may leave a server running. */
+bool driver_verb_starts_server(enum copy_verb verb, const struct copy_order *order);
 /* Kills the running verb. Returns true if the verb was `status`, which is then over at once,
  * without a call of `ended`. */
 bool driver_cancel(struct driver *driver);

@@ -137,6 +137,12 @@ static bool read_max_nodes(struct status_reader *reader, const char *value)
 	return read_number(value, &reader->max_nodes) && reader->max_nodes >= 2;
 }
 
+static bool read_process(struct status_reader *reader, const char *value)
+{
+	return read_number(value, &reader->process) && reader->process > 0 &&
+	       reader->process <= UINT32_MAX;
+}
+
 static bool read_follows(struct status_reader *reader, const char *value)
 {
 	if (*value != '\0')
@@ -185,6 +191,7 @@ static const struct key {
     {"rewinds-at-start", read_rewinds_at_start, "yes or no"},
     {"archiving-fails", read_archiving_fails, "yes or no"},
     {"max-nodes", read_max_nodes, "a decimal number of at least 2"},
+    {"process", read_process, "a process id"},
     {"detail", read_detail, "text"},
 };
 

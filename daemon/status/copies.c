@@ -8,6 +8,7 @@
 
 #include "config/replicated.h"
 #include "config/text.h"
+#include "config/value.h"
 #include "daemon/base/json.h"
 #include "daemon/base/utc.h"
 #include "daemon/base/wall_clock.h"
@@ -133,6 +134,11 @@ static void append_copy(const struct dataset *s, const struct copy_view *copy,
 	const char *detail = driver_detail(s, copy);
 
 	append_sync(s, copy, out);
+	if (copy->probation.ns > 0)
+		text_append(out, COPIES_TEXT_BYTES,
+		            "; it has held up writes repeatedly, and rejoins the in-sync set if it "
+		            "keeps up for another %s",
+		            span_string_rounded(copy->probation).text);
 	if (copy->fault != FAULT_NONE && copy->sync != SYNC_REBUILDING &&
 	    (copy->fault != FAULT_BROKEN || detail[0] == '\0'))
 		text_append(out, COPIES_TEXT_BYTES, ": %s", fault_text(copy->fault));
@@ -205,6 +211,7 @@ static void add_copy(cJSON *list, const struct dataset *s, const struct copy_vie
 	json_number_if(json, "position", copy->position, copy->position != 0);
 	json_ms_if(json, "lag_ms", copy->lag, copy->is_connected);
 	json_number_if(json, "lag_bytes", copy->behind, copy->is_connected && counts_bytes(s));
+	json_ms_if(json, "probation_ms", copy->probation, copy->probation.ns > 0);
 	json_bool(json, "kept_aside", copy->has_kept);
 	if (copy->member == s->setup->self)
 		json_bool(json, "archiving_fails",

@@ -177,6 +177,11 @@ static struct copy_view view_copy(const struct sources *from, const struct copie
 		copy.behind = seen->behind;
 		copy.lag = span_ms(seen->lag_ms);
 	}
+	if (seen != NULL) {
+		const struct copy_report *primary = last_report(from, view->primary);
+		if (set_has(primary->on_probation, (uint8_t)(seen - primary->replicas)))
+			copy.probation = span_ms(primary->probation_s * INT64_C(1000));
+	}
 	copy.fault = fault_of(from, view, &copy);
 	copy.sync = sync_of(from, view, &copy);
 	return copy;

@@ -56,6 +56,7 @@ struct copy_view {
 	bool is_connected;
 	uint64_t behind;
 	struct span lag;
+	struct span probation; /* how long it has yet to keep up before it joins the set */
 };
 
 /* The state of all copies of a role. Sets have a bit for each index in setup.members. */

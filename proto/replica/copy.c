@@ -347,6 +347,11 @@ void copy_hear(struct step *step, uint8_t r, const struct copy_status *status)
 		step_changed(step);
 	waiver_hear(own, status);
 	own->status = *status;
+	/* A copy that is not a primary waits for the set from its promotion on. */
+	if (status->state != COPY_UNRESPONSIVE)
+		own->awaited = status->is_async                ? 0
+		               : status->state == COPY_PRIMARY ? status->waits_for
+		                                               : UINT16_MAX;
 	own->is_clearing &= status->has_kept && status->verb != VERB_CLEAR;
 	own->cannot_start = copy_is_stopped(status->state) && status->verb != VERB_CREATE &&
 	                    status->verb != VERB_REBUILD &&

@@ -42,6 +42,7 @@
 
 #include "proto/lease/record.h"
 #include "proto/replica/copy.h"
+#include "proto/replica/probation.h"
 #include "proto/replica/progress.h"
 #include "proto/replica/rewind.h"
 #include "proto/state/peers.h"
@@ -231,6 +232,45 @@ static bool is_close(const struct member *m, uint8_t r, uint8_t p)
 	return is_within(m, r, p, span_divided(m->setup->roles[r].max_lag, 2));
 }
 
+/* Returns how much longer the replica on node `i` of the role is kept out for having been slow. An
+ * operator's move overrules that. Below min_copies, writes wait for a replica in any case. */
+static struct span probation_of(const struct member *m, uint8_t r, uint8_t i, struct instant now)
+{
+	const struct setup_role *role = &m->setup->roles[r];
+	const struct leadership *lead = &m->roles[r].replication.lead;
+	if (set_has(lead->move_target, role->nodes[i]) ||
+	    set_size(copy_set_members(m, r)) < role->min_copies)
+		return (struct span){0};
+	return probation_left(&lead->probation[i], role->max_lag, now);
+}
+
+/* Returns whether the primary may begin to wait for the replica on node `i` of the role. */
+static bool may_join(const struct member *m, uint8_t r, uint8_t i, struct instant now)
+{
+	const uint8_t p = m->setup->roles[r].nodes[i];
+	return is_sound(m, r, p, now) && is_close(m, r, p) && probation_of(m, r, i, now).ns == 0;
+}
+
+/* No write waits for an asynchronous replica, so its lag is not held against it. */
+static void note_stall(struct step *step, uint8_t r, uint8_t i)
+{
+	struct replication *own = &step->m->roles[r].replication;
+	if (!own->status.is_async)
+		probation_note_stall(&own->lead.probation[i], step->now);
+}
+
+/* A replica that is in the set has served its probation. An operator who restarts a replica or its
+ * daemon has presumably repaired it. */
+static void probation_update(struct step *step, uint8_t r, uint8_t i, uint16_t members)
+{
+	struct member *m = step->m;
+	const uint8_t p = m->setup->roles[r].nodes[i];
+	const struct role_report *report = copy_report_of(m, r, p, step->now);
+	if (set_has(members, p) || m->peers[p].leaving ||
+	    (report != NULL && (report->copy.is_withdrawing || report->effect == BARS_LEAVING)))
+		probation_end(&m->roles[r].replication.lead.probation[i]);
+}
+
 /* Returns the number of `members` that no operator's command is about to stop. */
 static unsigned count_staying(const struct member *m, uint8_t r, uint16_t members)
 {
@@ -247,8 +287,8 @@ static bool awaits_substitute(const struct member *m, uint8_t r, struct instant 
 	if (set_size(members) == IN_SYNC_MAX ||
 	    count_staying(m, r, members) >= m->setup->roles[r].copies)
 		return false;
-	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (!set_has(members, p) && is_sound(m, r, p, now) && is_close(m, r, p))
+	for (uint8_t i = 0; i < node_count(m, r); i++)
+		if (!set_has(members, m->setup->roles[r].nodes[i]) && may_join(m, r, i, now))
 			return true;
 	return false;
 }
@@ -347,6 +387,7 @@ static uint16_t keepers(struct step *step, uint8_t r, uint16_t members)
 	for (uint8_t i = 0; i < node_count(m, r); i++) {
 		const uint8_t p = role->nodes[i];
 		note_divergence(step, r, p, &lead->progress[i]);
+		probation_update(step, r, i, members);
 		if (p == m->setup->self || !set_has(members, p))
 			continue;
 		enum stale_reason reason = judge(step, r, p);
@@ -356,6 +397,8 @@ static uint16_t keepers(struct step *step, uint8_t r, uint16_t members)
 			kept |= member_bit(p);
 		else
 			lead->progress[i].dropped = reason;
+		if (reason == STALE_LAGGING)
+			note_stall(step, r, i);
 	}
 	return kept;
 }
@@ -382,7 +425,9 @@ static uint8_t choose_joining(struct step *step, uint8_t r, uint16_t members)
 			continue;
 		if (set_has(lead->joining, p) && is_within(m, r, p, role->max_lag))
 			return p;
-		if (first == COPIES_MAX && is_close(m, r, p))
+		if (set_has(lead->joining & m->roles[r].replication.status.connected, p))
+			note_stall(step, r, i);
+		if (first == COPIES_MAX && may_join(m, r, i, step->now))
 			first = i;
 	}
 	lead->joining = 0;
@@ -526,6 +571,11 @@ void in_sync_hear(struct step *step, uint8_t r, const struct copy_status *status
 		progress_hear(&lead->progress[i], status, m->setup->roles[r].nodes[i]);
 	}
 	lead->tracks = is_primary;
+	for (uint8_t i = 0; i < node_count(m, r); i++) {
+		const struct setup_role *role = &m->setup->roles[r];
+		probation_hear(&lead->probation[i], is_within(m, r, role->nodes[i], role->max_lag),
+		               role->max_lag, step->now);
+	}
 	lead->has_checkpoint |= status->verb == VERB_CHECKPOINT;
 	lead->seed_has_failed |=
 	    lead->seed != 0 && status->epoch == lead->epoch &&
@@ -612,6 +662,15 @@ static struct replica_report report_on(const struct member *m, uint8_t r, uint8_
 	return report;
 }
 
+static void report_probation(struct copy_report *report, uint8_t replica, struct span left)
+{
+	const int64_t seconds = (left.ns + span_ms(1000).ns - 1) / span_ms(1000).ns;
+	if (seconds > 0)
+		report->on_probation |= (uint8_t)(1U << replica);
+	if (seconds > report->probation_s)
+		report->probation_s = seconds < UINT16_MAX ? (uint16_t)seconds : UINT16_MAX;
+}
+
 void in_sync_fill_report(const struct member *m, uint8_t r, struct instant now,
                          struct copy_report *report)
 {
@@ -628,6 +687,7 @@ void in_sync_fill_report(const struct member *m, uint8_t r, struct instant now,
 			continue;
 		if (rewind_is_proven(m, r, p))
 			report->rewindable |= (uint8_t)(1u << count);
+		report_probation(report, count, probation_of(m, r, i, now));
 		report->replicas[count++] = report_on(m, r, p, now);
 	}
 }

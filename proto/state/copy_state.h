@@ -111,6 +111,13 @@ struct progress {
 	enum stale_reason dropped; /* why the replica last left the in-sync set */
 };
 
+/* What the owner remembers of a replica that was too slow; see probation.c. */
+struct probation {
+	uint8_t stalls; /* how often writes have waited for it for longer than max_lag */
+	bool is_on;     /* it has to keep up for a while before it joins the set again */
+	struct instant steady_since; /* when it was last seen not to keep up */
+};
+
 /* The owner's state for maintaining the in-sync set during one ownership; see in_sync.c. */
 struct leadership {
 	uint64_t epoch;
@@ -133,7 +140,8 @@ struct leadership {
 	uint64_t move_requester, move_request;
 	bool is_move_asked; /* the move was requested in this step */
 	bool has_checkpoint;
-	struct progress progress[COPIES_MAX]; /* indexed by position in the role's nodes */
+	struct progress progress[COPIES_MAX];   /* indexed by position in the role's nodes */
+	struct probation probation[COPIES_MAX]; /* likewise */
 };
 
 /* The evidence that other copies may be rewound to this one; see rewind.c. */
@@ -162,6 +170,8 @@ struct copy_command {
 struct replication {
 	struct copy_status status; /* the driver's last status; all zero if there was none */
 	bool cannot_start;         /* the copy is stopped, and its start has failed */
+	/* the nodes without which the copy acknowledges nothing, by its driver's last answer */
+	uint16_t awaited;
 	/* the highest durable position that the copy reported while in the set */
 	uint64_t highest_durable;
 	/* the epoch of the primary that the copy was last told to follow */

@@ -64,6 +64,10 @@ void copy_report_put(struct writer *writer, const struct copy_report *report)
 		writer_put(writer, report->replicas[i].lag_ms, 4);
 		writer_put(writer, report->replicas[i].permit, 4);
 	}
+	if (report->on_probation != 0) {
+		writer_put(writer, report->on_probation, 1);
+		writer_put(writer, report->probation_s, 2);
+	}
 }
 
 bool copy_report_get(struct reader *reader, struct copy_report *report)
@@ -96,6 +100,12 @@ bool copy_report_get(struct reader *reader, struct copy_report *report)
 		replica->permit = (uint32_t)reader_take(reader, 4);
 		if (replica->member == 0)
 			return false;
+	}
+	if (reader->left >= 3) {
+		report->on_probation = (uint8_t)(reader_take(reader, 1) & ((1U << count) - 1));
+		const uint16_t seconds = (uint16_t)reader_take(reader, 2);
+
+		report->probation_s = report->on_probation != 0 ? seconds : 0;
 	}
 	return true;
 }

@@ -57,14 +57,17 @@ struct copy_report {
 	bool is_withdrawing;
 	/* a bit for each of `replicas` that may be rewound; see proto/replica/rewind.c */
 	uint8_t rewindable;
-	uint32_t data; /* the id of the copy's data, or 0 if it has none */
+	/* a bit for each of `replicas` that has to keep up for a while; see probation.c */
+	uint8_t on_probation;
+	uint16_t probation_s; /* the longest time that one of them has left, in seconds */
+	uint32_t data;        /* the id of the copy's data, or 0 if it has none */
 	/* nonzero from when the copy needs a rebuild or rewind until that is over */
 	uint32_t ticket;
 	uint64_t position, durable;
 	struct replica_report replicas[COPIES_MAX - 1];
 };
 
-enum { COPY_REPORT_BYTES = 26 + 24 * (COPIES_MAX - 1) };
+enum { COPY_REPORT_BYTES = 26 + 24 * (COPIES_MAX - 1) + 3 };
 
 /* These encode and decode a copy report. copy_report_get returns false for an impossible value. */
 void copy_report_put(struct writer *writer, const struct copy_report *report);

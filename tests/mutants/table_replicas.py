@@ -9,7 +9,41 @@ REWIND, RESTORES = "proto/replica/rewind.c", ("proto/rewind", "sim:replicas")
 OWNER = ("proto/in_sync", "sim:replicas")
 REPLICA = ("proto/copy", "sim:replicas")
 
+SILENCE, SILENT = "proto/replica/silence.c", ("proto/silence", "sim:hung-disks")
+
 REPLICAS = [
+    Mutant(
+        "silent-while-alone",
+        SILENCE,
+        "successors != 0 && ",
+        "",
+        "S2: a primary that waits for nobody holds its role until it is killed",
+        SILENT,
+    ),
+    Mutant(
+        "silent-while-unawaited",
+        SILENCE,
+        "(successors & ~own->awaited) == 0",
+        "own != nullptr",
+        "S2: the primary has to wait for every copy that may be promoted",
+        SILENT,
+    ),
+    Mutant(
+        "silent-in-the-kernel",
+        SILENCE,
+        "return server.is_only_processes &&",
+        "return",
+        "a primary that is more than processes, as with DRBD, needs its demotion",
+        ("proto/silence",),
+    ),
+    Mutant(
+        "slow-replica-returns-at-once",
+        IN_SYNC,
+        " && probation_of(m, r, i, now).ns == 0",
+        "",
+        "a replica that has held up writes repeatedly has to keep up before it returns",
+        ("proto/probation",),
+    ),
     Mutant(
         "requested-rebuild-without-permit",
         ORDER,

@@ -46,6 +46,8 @@ proto_tests = [
   'identities',
   'image',
   'in_sync',
+  'probation',
+  'silence',
   'release',
   'rewind',
   'join',

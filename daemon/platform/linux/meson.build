@@ -43,6 +43,7 @@ platform_sources = files(
   'process/guard_watch.c',
   'process/permits.c',
   'process/process.c',
+  'process/process_group.c',
   'process/process_list.c',
   'process/procfs.c',
   'process/readiness.c',

@@ -48,6 +48,7 @@ platform_sources = files(
   'process/logon.c',
   'process/lsa.c',
   'process/process.c',
+  'process/process_group.c',
   'process/run_as.c',
   'process/spawn.c',
   'process/starter.c',

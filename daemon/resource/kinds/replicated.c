@@ -2,8 +2,9 @@
 /*
  * Kind `replicated`: the resource is up while the local copy is the primary. Its verbs are queued
  * with the copy's other verbs in daemon/replica/. From before `promote` until a status shows that
- * the copy is not a primary, the resource has the run record and the ledger entry of a script. So a
- * later worker, the guard and the cleanup treat it as a script whose stop command is `demote`.
+ * the copy is not a primary, or the copy is silenced, the resource has the run record and the
+ * ledger entry of a script. So a later worker, the guard and the cleanup treat it as a script whose
+ * stop command is `demote`.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -260,7 +261,8 @@ static enum code replicated_open(struct resource *resource, struct error *error)
 	if (primary == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	primary->copy = copies_lookup(resource->context->copies, resource->config->name);
-	primary->client = (struct copy_client){resource, on_promoting, on_heard, on_progressed};
+	primary->client =
+	    (struct copy_client){resource, on_promoting, on_heard, on_progressed, go_down};
 	task_account(resource, &account);
 	return CODE_OK;
 }

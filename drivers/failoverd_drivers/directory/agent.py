@@ -234,7 +234,12 @@ class Agent:
             await self.open_tunnel()
         except Failure as failure:
             detail = failure
-        facts = {"id": self.mark.id, "durable": self.durable, "detail": detail}
+        facts = {
+            "id": self.mark.id,
+            "durable": self.durable,
+            "detail": detail,
+            "process": os.getpid(),
+        }
         if is_disk_full():
             facts.update(ready="no", detail=detail or "the disk of the directory is full")
         if self.watch.has_changed:

@@ -222,6 +222,7 @@ def of_running(server: "Server") -> "Facts":
         **facts,
         **found,
         **disk,
+        "process": server.own_pid(),
         "resident": "yes",
         "detail": "; ".join(map(str, filter(None, details))) or None,
     }

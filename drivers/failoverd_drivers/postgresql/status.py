@@ -424,6 +424,7 @@ def status(server: "Server") -> "Facts":
         **facts,
         "user-data": user_data(server),
         "id": data_id and server.data_id(),
+        "process": server.postmaster(),
         "resident": "yes" if facts["state"] in ("primary", "replica") else None,
         "reloadable": "yes" if facts["state"] in ("primary", "replica") else None,
         "recovering": "yes"

@@ -266,6 +266,7 @@ class Copy:
             "durable": self.durable(info, base),
             "detail": self.trouble(info),
             "user-data": driver.user_data(has_user_data(info)),
+            "process": info["process_id"],
             "resident": "yes",
         }
         confirmed = peers.replicas(link, info) if is_primary else {}

@@ -90,6 +90,7 @@ START_TEST(one_fault_makes_the_status_void)
 	    {"state=replica\nid=0x123456\n", "invalid value for status key 'id'"},
 	    {"state=replica\nid=123456789\n", "invalid value for status key 'id'"},
 	    {"state=replica\nunit=rows\n", "invalid value for status key 'unit'"},
+	    {"state=replica\nprocess=0\n", "invalid value for status key 'process'"},
 	    {"state=replica\nmax-nodes=1\n", "invalid value for status key 'max-nodes'"},
 	    {"state=stopped\nuser-data=\n", "invalid value for status key 'user-data'"},
 	    {"state=replica\nmode=quick\n", "invalid value for status key 'mode'"},

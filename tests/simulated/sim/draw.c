@@ -273,6 +273,7 @@ static void choose_profile(struct run *run, const struct profile *profile)
 	run->has_copies = run->profile->has_copies;
 	run->commands_copies = run->profile->commands_copies;
 	run->has_user_data = run->profile->has_user_data;
+	run->has_hung_disks = run->profile->has_hung_disks;
 	if (run->has_copies)
 		replicas_borrow(run);
 	run->changes =

@@ -41,6 +41,7 @@ foreach name, row : {
   'replicas': [['--profile', 'replicas'], 2000, 20000, 200000],
   'copy-commands': [['--profile', 'copy-commands'], 500, 5000, 50000],
   'user-data': [['--profile', 'user-data'], 300, 5000, 50000],
+  'hung-disks': [['--profile', 'hung-disks'], 300, 5000, 50000],
   'random-policy': [['--profile', 'random-policy'], 1000, 5000, 50000],
   'stops': [['--stops'], 2000, 20000, 200000],
   'stops-changing': [['--stops', '--profile', 'changing'], 300, 3000, 30000],

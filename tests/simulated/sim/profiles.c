@@ -432,6 +432,7 @@ const struct profile run_profiles[] = {
     {.name = "replicas", .has_copies = true},
     {.name = "copy-commands", .has_copies = true, .commands_copies = true},
     {.name = "user-data", .has_copies = true, .has_user_data = true},
+    {.name = "hung-disks", .has_copies = true, .has_hung_disks = true},
     {
 	.name = "planted-drift",
 	.ppm_max = 60000,

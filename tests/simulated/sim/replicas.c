@@ -193,6 +193,21 @@ static void command_a_copy(struct run *run)
 	replicas_type(run, kind, replicas_some_node(run));
 }
 
+/* Mostly under the primary. The other faults continue while the disk hangs. */
+static bool hang_or_thaw(struct run *run)
+{
+	struct world *world = run->world;
+	const uint8_t node = replicas_some_node(run);
+	const uint8_t h = rng_chance(&run->rng, 700) ? world->check.data.primary : node;
+	if (rng_chance(&run->rng, 150))
+		database_thaw(world, node);
+	if (world->hosts[h].database.is_hung || !world->hosts[h].powered ||
+	    !rng_chance(&run->rng, 100))
+		return false;
+	database_hang(world, h, rng_chance(&run->rng, 500));
+	return true;
+}
+
 bool replicas_fault(struct run *run)
 {
 	struct world *world = run->world;
@@ -200,6 +215,8 @@ bool replicas_fault(struct run *run)
 	const bool is_down = world->now - data->acknowledged_at > 12 * run->lease;
 	if (run->commands_copies && rng_chance(&run->rng, 200))
 		command_a_copy(run);
+	if (run->has_hung_disks && data->id_number != 0 && hang_or_thaw(run))
+		return true;
 	if (run->has_user_data && replicas_user_data_fault(run))
 		return true;
 	if (run->is_hunted && !is_down && data->id_number != 0 && hunt(run))

@@ -3,6 +3,7 @@
  * What is demanded of replicated data once everything has healed. An operator accepts a loss only
  * where no copy of the newest set is left.
  */
+#include "proto/replica/probation.h"
 #include "tests/simulated/sim/chaos.h"
 #include "tests/simulated/sim/replicas.h"
 #include "tests/simulated/sim/takeover.h"
@@ -81,16 +82,32 @@ static void attend(struct run *run)
 	              DATA_ROLE, node);
 }
 
+/* The longest time that a slow replica has to keep up before it may join the set. */
+static int64_t probation_time(const struct world *world)
+{
+	const struct host *host = &world->hosts[world->check.data.primary];
+	const struct leadership *lead = &host->member->roles[DATA_ROLE].replication.lead;
+	struct span longest = {0};
+	for (uint8_t i = 0; i < COPIES_MAX; i++)
+		longest = span_longer(longest, probation_left(&lead->probation[i],
+		                                              world->plan.roles[DATA_ROLE].max_lag,
+		                                              lead->probation[i].steady_since));
+	return longest.ns;
+}
+
 static bool become_whole(struct run *run, bool is_attended, const char *after)
 {
 	struct world *world = run->world;
 	const int64_t since = world->now, round = round_time(world);
 	const int64_t bound = ROUNDS * round + chaos_fence_wait(world) + chaos_disarm_wait(world) +
 	                      2 * world->plan.fence_delay.ns;
+	int64_t probation = 0;
 	for (int64_t attend_at = since; world_run(world, world->now + run->lease / 4);) {
 		if (is_whole(world, since + run->lease / 4))
 			return true;
-		if (world->now - since > bound)
+		if (probation_time(world) > probation)
+			probation = probation_time(world);
+		if (world->now - since > bound + probation)
 			check_violation(world, "the copies are not whole after %s", after);
 		if (is_attended && world->now >= attend_at) {
 			attend(run);
@@ -202,12 +219,36 @@ static bool return_without_a_trace(struct run *run, uint8_t h)
 	return !world->check.violated;
 }
 
+/* Another copy takes over while the disk hangs, and no operator is needed for its return. */
+static bool hang_primary(struct run *run)
+{
+	struct world *world = run->world;
+	const uint8_t primary = world->check.data.primary;
+	if (!may_lose(run, primary))
+		return true;
+	database_hang(world, primary, !world->plan.is_async && rng_chance(&run->rng, 500));
+	const int64_t limit = world->now + ROUNDS * round_time(world);
+	while (world->check.data.primary == primary && world->now < limit)
+		if (!world_run(world, world->now + run->lease / 4))
+			return false;
+	if (world->check.data.primary == primary)
+		check_violation(world, "the role stays on a hung disk");
+	world->hosts[primary].voters.is_held = true; /* nothing is demanded of it */
+	if (!become_whole(run, false, "the primary's disk hung"))
+		return false;
+	world->hosts[primary].voters.is_held = false;
+	database_thaw(world, primary);
+	return become_whole(run, false, "the return of a disk");
+}
+
 static bool lose_one(struct run *run)
 {
 	struct world *world = run->world;
 	struct data_check *data = &world->check.data;
 	const uint8_t h = rng_chance(&run->rng, 700) ? data->primary : some_replica(run);
 	data->loss_max = world->plan.roles[DATA_ROLE].max_lag.ns + round_time(world);
+	if (run->has_hung_disks)
+		return hang_primary(run);
 	if (rng_chance(&run->rng, 200))
 		return reboot_beside_a_full_disk(run);
 	if (rng_chance(&run->rng, 200))
@@ -227,6 +268,7 @@ bool replicas_heal(struct run *run)
 	struct world *world = run->world;
 	for (uint8_t h = 0; h < world->plan.member_count; h++) {
 		world->hosts[h].database.is_broken = world->hosts[h].database.is_stalled = false;
+		database_thaw(world, h);
 		run->in_core[h] = true;
 	}
 	heal_begin(run);

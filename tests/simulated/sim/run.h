@@ -94,6 +94,7 @@ struct profile {
 	bool has_copies;        /* replicas.c, which draws all else */
 	bool commands_copies;   /* operators also reload, restart and rebuild copies */
 	bool has_user_data;     /* operators also put dumps and new installations in place */
+	bool has_hung_disks;    /* disks hang under servers that then outlast their kill */
 	bool borrows;           /* all else is as in a random profile */
 };
 
@@ -148,7 +149,7 @@ struct run {
 	struct rng rng;
 	int64_t lease; /* of the plan's first member: the unit of everything below */
 	int64_t gap;   /* between faults, on average */
-	bool has_random_policy, has_copies, commands_copies, has_user_data;
+	bool has_random_policy, has_copies, commands_copies, has_user_data, has_hung_disks;
 	bool is_hunted; /* each primary is struck as soon as another copy could take over */
 	int64_t struck_at;
 	uint64_t struck_epoch;

@@ -31,7 +31,7 @@ struct total {
 	uint64_t seeds, takeovers, events, pages, acknowledged, timed[DELAYS], timed_with_returns;
 	uint64_t generations, forced, rescued;
 	uint64_t careless_acts, resets, assumed[ASSUMPTIONS];
-	uint64_t rebuilds, kept, excused, discarded, blanked;
+	uint64_t rebuilds, kept, excused, discarded, blanked, killed, outlived;
 	int64_t virtual_ns, slowest_settled_ms, slowest_bound_ms;
 };
 
@@ -117,6 +117,8 @@ static void add(struct total *total, const struct run *run)
 	total->resets += world->check.resets;
 	total->discarded += world->check.data.discarded;
 	total->blanked += world->check.data.blanked;
+	total->killed += world->check.data.killed;
+	total->outlived += world->check.data.outlived;
 	total->kept += world->check.data.kept;
 	total->rebuilds += world->check.data.rebuilds;
 	total->excused += world->check.data.excused;
@@ -241,6 +243,10 @@ static void report(const struct total *total, bool violated, struct timespec sin
 		       " copies kept aside; %" PRIu64
 		       " losses by a recent backup or a return from a force without --join\n",
 		       total->rebuilds, total->kept, total->excused);
+	if (total->killed + total->outlived > 0)
+		printf("sim: on hung disks %" PRIu64 " roles were released beside a killed server, "
+		       "and %" PRIu64 " beside one that waits for its replicas\n",
+		       total->killed, total->outlived);
 	if (total->discarded + total->blanked > 0)
 		printf("sim: operators had %" PRIu64 " dumps discarded, and went on from %" PRIu64
 		       " new installations\n",

@@ -274,6 +274,9 @@ static unsigned copies_of(const struct world *world, uint8_t h)
 void check_acknowledged(struct world *world, uint8_t h, struct writes writes)
 {
 	struct data_check *data = &world->check.data;
+	if (world->hosts[h].database.is_given_up && copies_of(world, h) == 1)
+		check_violation(world, "%s acknowledges alone after its role was released",
+		                story_host(world, h));
 	const bool is_last = writes.branch == data->inherited.branch;
 	if (number_of(data, world->hosts[h].database.id) != data->id_number ||
 	    writes_include(world, data->acknowledged, writes))

@@ -10,6 +10,7 @@
  *   - in a calm world an asynchronous copy lacks only the writes of a bounded time.
  * These hold whatever an operator has restored or reinstalled, and are never excused:
  *   - no rebuild destroys an acknowledged write that the primary lacks;
+ *   - a primary that its node has given up on a hung disk acknowledges nothing alone;
  *   - no plain seed overrules a copy with acknowledged writes;
  *   - a dump is discarded only if an operator on a node has accepted that while it was there;
  *   - data gives way to a new installation only if an operator on a node has insisted.
@@ -39,6 +40,8 @@ struct data_check {
 	bool is_calm;                      /* no verb fails, and replicas keep up */
 	int64_t loss_max;                  /* while it is; 0: none */
 	uint64_t takeovers, rebuilds, kept, excused, discarded, blanked;
+	uint64_t killed,
+	    outlived; /* releases on a hung disk, with and without a kill that worked */
 };
 
 void check_created(struct world *world, uint8_t host);

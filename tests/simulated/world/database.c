@@ -56,7 +56,7 @@ static void enter(struct database *db, enum copy_state state)
 	db->state = state;
 	db->follows = NO_MEMBER;
 	db->connected = db->waits_for = 0;
-	db->has_clients = db->has_crashed = false;
+	db->has_clients = db->has_crashed = db->is_given_up = false;
 }
 
 static bool runs(const struct database *db)
@@ -106,7 +106,7 @@ static bool send_log(struct world *world, uint8_t from, uint8_t to, bool is_whol
 		return false;
 	}
 	const uint64_t lacks = primary->log.position - db->log.position;
-	if (db->is_stalled)
+	if (db->is_stalled || db->is_hung)
 		return true;
 	db->log = primary->log;
 	if (!is_whole)
@@ -224,7 +224,7 @@ bool database_give_way(struct world *world, uint8_t h, const struct copy_order *
 {
 	struct database *db = database_of(world, h);
 	const struct database *from = database_of(world, order->primary);
-	if (from->state != COPY_PRIMARY || from->id != order->data ||
+	if (db->is_hung || from->state != COPY_PRIMARY || from->id != order->data ||
 	    !arrives(world, order->primary, h) || !arrives(world, h, order->primary))
 		return false;
 	const bool is_foreign = db->id != from->id;
@@ -283,7 +283,7 @@ static void create(struct world *world, uint8_t h, uint32_t id)
 bool database_obey(struct world *world, uint8_t h, const struct copy_order *order, bool is_urgent)
 {
 	struct database *db = database_of(world, h);
-	if (db->is_broken)
+	if (db->is_broken || db->is_hung)
 		return order->verb == VERB_STATUS;
 	switch (order->verb) {
 	case VERB_CREATE:
@@ -357,6 +357,8 @@ void database_status(const struct world *world, uint8_t h, struct copy_status *s
 void database_crash(struct world *world, uint8_t h, bool power)
 {
 	struct database *db = database_of(world, h);
+	if (power)
+		database_thaw(world, h);
 	if (power || world->plan.is_async)
 		db->log.position = db->synced;
 	if (!runs(db))
@@ -364,6 +366,37 @@ void database_crash(struct world *world, uint8_t h, bool power)
 	const bool was_primary = db->state == COPY_PRIMARY;
 	enter(db, COPY_STOPPED);
 	db->has_crashed = was_primary;
+}
+
+void database_hang(struct world *world, uint8_t h, bool escapes_kill)
+{
+	struct database *db = database_of(world, h);
+	story_tell(world, h,
+	           escapes_kill ? "(its disk hangs, and its server escapes any kill)"
+	                        : "(its disk hangs)");
+	db->is_hung = true;
+	db->escapes_kill = escapes_kill;
+}
+
+void database_thaw(struct world *world, uint8_t h)
+{
+	struct database *db = database_of(world, h);
+	if (db->is_hung)
+		story_tell(world, h, "(its disk returns)");
+	db->is_hung = db->has_remains = false;
+}
+
+/* The system calls in progress may still write to the disk. */
+bool database_kill(struct world *world, uint8_t h)
+{
+	struct database *db = database_of(world, h);
+	if (db->escapes_kill || db->has_remains)
+		return db->has_remains;
+	story_tell(world, h, "(its server is killed, and its processes remain)");
+	if (db->state == COPY_PRIMARY)
+		db->synced = db->log.position += rng_below(&world->rng, 3);
+	database_crash(world, h, false);
+	return db->has_remains = true;
 }
 
 void database_empty(struct world *world, uint8_t h)

@@ -35,13 +35,17 @@ struct database {
 	uint8_t follows;
 	uint16_t waits_for, connected;
 	uint64_t confirmed[MEMBERS_MAX];
-	bool has_clients;        /* it was promoted by its driver, not by hand */
-	bool is_broken;          /* it does not start */
-	bool is_stalled;         /* it stays connected, and receives nothing */
-	bool has_crashed;        /* as a primary, and has not run since */
-	bool has_user_data;      /* it has no id, and an operator has put it there */
-	bool has_kept;           /* as in copy_status */
-	int64_t complete_at;     /* it last had all that its primary had */
+	bool has_clients;    /* it was promoted by its driver, not by hand */
+	bool is_broken;      /* it does not start */
+	bool is_stalled;     /* it stays connected, and receives nothing */
+	bool is_hung;        /* its disk hangs: no verb has an effect, and it receives nothing */
+	bool escapes_kill;   /* while it is hung, the daemon's kill misses its server */
+	bool has_remains;    /* it was killed while it is hung, and its processes remain */
+	bool is_given_up;    /* its role was released while it may still have been a primary */
+	bool has_crashed;    /* as a primary, and has not run since */
+	bool has_user_data;  /* it has no id, and an operator has put it there */
+	bool has_kept;       /* as in copy_status */
+	int64_t complete_at; /* it last had all that its primary had */
 	struct writes installed; /* what the package has made, which is no user data */
 	struct writes backup;
 	uint32_t backup_id;
@@ -67,6 +71,11 @@ void database_status(const struct world *world, uint8_t host, struct copy_status
 
 /* Its process dies; what was not synced is lost with `power`, or if it is asynchronous. */
 void database_crash(struct world *world, uint8_t host, bool power);
+/* Its disk hangs, or returns. A server that escapes the kill keeps serving its clients. */
+void database_hang(struct world *world, uint8_t host, bool escapes_kill);
+void database_thaw(struct world *world, uint8_t host);
+/* The daemon kills the server on a hung disk. Returns whether the kill has reached all of it. */
+bool database_kill(struct world *world, uint8_t host);
 void database_empty(struct world *world, uint8_t host);
 /* Replaces the copy by one without an id: a dump, or what the package makes. */
 void database_install(struct world *world, uint8_t host, bool has_user_data);

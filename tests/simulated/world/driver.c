@@ -6,6 +6,7 @@
 
 #include <inttypes.h>
 
+#include "proto/replica/silence.h"
 #include "tests/simulated/world/world.h"
 
 /* Of status_interval: the pause before an urgent status; the start_timeout. */
@@ -91,6 +92,13 @@ static void begin_verb(struct world *world, uint8_t h, const struct copy_order *
 	plan(world, h, HAPPEN_VERB, rng_between(&world->rng, 1, most));
 }
 
+/* A server on a hung disk may still answer from its memory. */
+static bool hangs(struct world *world, uint8_t h)
+{
+	const struct database *db = &world->hosts[h].database;
+	return db->is_hung && (db->has_remains || rng_chance(&world->rng, 700));
+}
+
 void driver_act(struct world *world, const struct happening *item)
 {
 	const uint8_t h = item->host;
@@ -103,7 +111,7 @@ void driver_act(struct world *world, const struct happening *item)
 	    !is_unlucky(world) && database_obey(world, h, &driver->order, lease_is_over(host));
 	driver->status.has_failed = is_done == is_unlucky(world);
 	database_run(world);
-	if (is_unlucky(world) && rng_chance(&world->rng, 200))
+	if (hangs(world, h) || (is_unlucky(world) && rng_chance(&world->rng, 200)))
 		driver->status.state = COPY_UNRESPONSIVE;
 	else
 		database_status(world, h, &driver->status);
@@ -180,10 +188,29 @@ static bool has_failed(struct world *world, uint8_t h)
 	return world->now - driver->started_at > START_INTERVALS * world->plan.status_interval;
 }
 
+/* The daemon kills the server when `demote` hangs, and needs no status if the rule allows that. */
+static bool is_silenced(struct world *world, uint8_t h)
+{
+	struct host *host = &world->hosts[h];
+	if (!host->database.is_hung || host->driver.status.verb != VERB_DEMOTE)
+		return false;
+	const struct server_facts server = {.is_only_processes = true,
+	                                    .is_killed = database_kill(world, h)};
+	if (!silence_is_proven(host->member, DATA_ROLE, server))
+		return false;
+	story_tell(world, h, "(its copy counts as down)");
+	world->check.data.killed += server.is_killed;
+	world->check.data.outlived += !server.is_killed;
+	host->database.is_given_up = true;
+	host->driver.status.state = COPY_UNRESPONSIVE;
+	return true;
+}
+
 static void hear(struct world *world, uint8_t h)
 {
 	struct host *host = &world->hosts[h];
 	struct driver *driver = &host->driver;
+	const bool is_silent = driver->is_releasing && is_silenced(world, h);
 	const struct copy_status status = driver->status;
 	host_step(world, h, &(struct event){.kind = EVENT_COPY, .as.copy = {DATA_ROLE, &status}});
 	check_heard(world, h);
@@ -192,8 +219,8 @@ static void hear(struct world *world, uint8_t h)
 	become_idle(world, h, world->plan.status_interval);
 	if (host->state != HOST_RUNNING)
 		return;
-	if (driver->is_releasing && status.state != COPY_PRIMARY &&
-	    status.state != COPY_UNRESPONSIVE) {
+	if (driver->is_releasing &&
+	    (is_silent || (status.state != COPY_PRIMARY && status.state != COPY_UNRESPONSIVE))) {
 		driver->is_releasing = false;
 		report(world, h, EVENT_RELEASED, driver->released_epoch);
 	} else if (has_failed(world, h)) {

@@ -93,15 +93,12 @@ static void leave_own(char path[CHILD_PATH_BYTES])
 		*last = '\0';
 }
 
-/* Finds the directory in which the daemon `pid` (0 for this process) creates its children's groups:
- * in the version 2 hierarchy, or in the version 1 hierarchy of `controller`. Returns false if there
- * is none. */
-static bool cgroup_directory_of(int64_t pid, const char *controller, char path[CHILD_PATH_BYTES])
+/* Finds the directory of a group that group_of has named. Returns false if there is none. */
+static bool directory_of(const char *own, const char *controller, char path[CHILD_PATH_BYTES])
 {
-	char own[CHILD_PATH_BYTES], root[CHILD_PATH_BYTES], mount[CHILD_PATH_BYTES];
-	if (!group_of(pid, controller, own) || !mount_point(controller, root, mount))
+	char root[CHILD_PATH_BYTES], mount[CHILD_PATH_BYTES];
+	if (!mount_point(controller, root, mount))
 		return false;
-	leave_own(own);
 	const char *below = own;
 	if (strcmp(root, "/") != 0) {
 		/* In a container only a part of the hierarchy is mounted. */
@@ -113,6 +110,30 @@ static bool cgroup_directory_of(int64_t pid, const char *controller, char path[C
 	const char *end = strcmp(below, "/") == 0 ? "" : below;
 	int length = snprintf(path, CHILD_PATH_BYTES, "%s%s", mount, end);
 	return length > 0 && length < CHILD_PATH_BYTES;
+}
+
+/* Finds the directory in which the daemon `pid` (0 for this process) creates its children's groups:
+ * in the version 2 hierarchy, or in the version 1 hierarchy of `controller`. Returns false if there
+ * is none. */
+static bool cgroup_directory_of(int64_t pid, const char *controller, char path[CHILD_PATH_BYTES])
+{
+	char own[CHILD_PATH_BYTES];
+	if (!group_of(pid, controller, own))
+		return false;
+	leave_own(own);
+	return directory_of(own, controller, path);
+}
+
+/* The group has to be seen with processes, or a wrong path would look like a group whose processes
+ * have all exited. */
+void cgroup_find(int64_t pid, char path[CHILD_GROUP_BYTES])
+{
+	char group[CHILD_PATH_BYTES], own[CHILD_PATH_BYTES], directory[CHILD_PATH_BYTES];
+	path[0] = '\0';
+	if (group_of(pid, "", group) && group_of(0, "", own) && strcmp(group, own) != 0 &&
+	    directory_of(group, "", directory) && strlen(directory) < CHILD_GROUP_BYTES &&
+	    !cgroup_is_empty(directory))
+		memcpy(path, directory, strlen(directory) + 1);
 }
 
 bool cgroup_top(char path[CHILD_PATH_BYTES])

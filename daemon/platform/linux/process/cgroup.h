@@ -19,6 +19,9 @@ bool cgroup_top(char path[CHILD_PATH_BYTES]);
 /* Creates an empty control group. Leaves `path` empty if this host has no writable version 2
  * hierarchy. */
 void cgroup_make(const char *name, char path[CHILD_GROUP_BYTES]);
+/* Finds the control group of a process. Leaves `path` empty if it has none apart from this
+ * process's. */
+void cgroup_find(int64_t pid, char path[CHILD_GROUP_BYTES]);
 /* Returns whether cgroup_make of any daemon on this host could have created this path. */
 bool cgroup_is_ours(const char *path);
 /* Returns whether the process is in or below a group that cgroup_make could have created. */

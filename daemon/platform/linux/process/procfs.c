@@ -19,8 +19,8 @@
 
 enum { WORD_BYTES = 24, STAT_BYTES = 1024, ENVIRONMENT_BYTES = 65536, PATH_BYTES = 64 };
 
-/* PF_FORKNOEXEC; ps(1) lists it under PROCESS FLAGS. */
-enum { FLAG_ONLY_FORKED = 0x40 };
+/* PF_FORKNOEXEC, which ps(1) lists under PROCESS FLAGS, and PF_SIGNALED. */
+enum { FLAG_ONLY_FORKED = 0x40, FLAG_SIGNALED = 0x400 };
 
 static ssize_t read_file(int64_t pid, const char *name, char *text, size_t size)
 {
@@ -45,19 +45,21 @@ bool procfs_query(int64_t pid, struct process *process)
 	char text[STAT_BYTES];
 	struct process seen = {.pid = pid};
 	unsigned flags;
+	uint64_t pending;
 	if (read_file(pid, "stat", text, sizeof text) <= 0)
 		return false;
-	/* The format is "pid (name) state parent group session ... flags(9) ... started(22) ...",
-	 * and a name may contain anything. */
+	/* The format is "pid (name) state parent group session ... flags(9) ... started(22) ...
+	 * pending signals(31) ...", and a name may contain anything. */
 	const char *rest = strrchr(text, ')');
 	if (rest == NULL ||
 	    sscanf(rest,
 	           ") %c %" SCNd64 " %*d %" SCNd64
 	           " %*d %*d %u %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %*d "
-	           "%*d %" SCNu64,
-	           &seen.state, &seen.parent, &seen.session, &flags, &seen.started) != 5)
+	           "%*d %" SCNu64 " %*s %*s %*s %*s %*s %*s %*s %*s %" SCNu64,
+	           &seen.state, &seen.parent, &seen.session, &flags, &seen.started, &pending) != 6)
 		return false;
 	seen.is_only_forked = (flags & FLAG_ONLY_FORKED) != 0;
+	seen.is_killed = (flags & FLAG_SIGNALED) != 0 || (pending >> (SIGKILL - 1) & 1) != 0;
 	*process = seen;
 	return true;
 }

@@ -14,6 +14,7 @@ struct process {
 	uint64_t started;    /* the start time, in ticks since boot */
 	char state;          /* 'Z' for a zombie, not yet reaped by its parent */
 	bool is_only_forked; /* the process has not executed a program since its fork */
+	bool is_killed;      /* this thread has SIGKILL pending, or is exiting for a signal */
 };
 
 /* Reads a process's status from /proc. Returns false if there is no such process. */

@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The group of a process is its control group. Each thread is examined, because the first thread of
+ * a process may have exited while others run.
+ */
+#include "daemon/platform/process_group.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "daemon/platform/blocking.h"
+#include "daemon/platform/linux/process/cgroup.h"
+#include "daemon/platform/linux/process/procfs.h"
+
+struct census {
+	struct group_fate fate;
+	uint64_t digest; /* of the ids of the threads */
+};
+
+struct process_group process_group_of(int64_t pid)
+{
+	struct process_group group;
+	cgroup_find(pid, group.name);
+	return group;
+}
+
+static void examine(int64_t id, struct census *census)
+{
+	struct process thread;
+	census->digest = census->digest * 1'000'003 + (uint64_t)id;
+	if (id > 0 && procfs_query(id, &thread) && thread.is_killed)
+		census->fate.has_killed = true;
+	else
+		census->fate.may_run = true;
+}
+
+static struct census take_census(const char *group)
+{
+	char path[CHILD_GROUP_BYTES + 32], line[32];
+	struct census census = {};
+	(void)snprintf(path, sizeof path, "%s/cgroup.threads", group);
+	FILE *file = fopen(path, "re");
+	if (file == nullptr)
+		return (struct census){.fate.may_run = errno != ENOENT};
+	while (fgets(line, sizeof line, file) != nullptr)
+		examine(strtoll(line, nullptr, 10), &census);
+	census.fate.may_run |= ferror(file) != 0;
+	(void)fclose(file);
+	return census;
+}
+
+/* A thread may have started another before it was killed, but not after. So the list is complete if
+ * it is the same again once all its threads were seen to be killed. */
+struct group_fate process_group_fate(const struct process_group *group)
+{
+	if (group->name[0] == '\0')
+		return (struct group_fate){.may_run = true};
+	blocking_begin("the state of a server's processes");
+	struct census census = take_census(group->name);
+	if (!census.fate.may_run) {
+		const struct census again = take_census(group->name);
+		census.fate.may_run = again.fate.may_run || again.digest != census.digest;
+	}
+	blocking_end();
+	return census.fate;
+}
