@@ -9,8 +9,8 @@ if TYPE_CHECKING:
 
     from driver import Facts
 
-#: A longer path would not fit into a line of the status.
-PATH_BYTES = 400
+#: The daemon watches only shorter paths.
+PATH_BYTES = 256
 
 
 def is_printable(path: str) -> bool:

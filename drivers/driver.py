@@ -181,13 +181,16 @@ def write(path: str, text: str, mode: int = 0o600, is_durable: bool = True) -> b
     return True
 
 
-def remove(path: str) -> None:
-    """Removes a file durably, if it exists."""
+def remove(path: str, is_durable: bool = True) -> None:
+    """Removes a file, if it exists. It looks first, because unlink(2) fails on a read-only file
+    system and waits on a frozen one, even if there is no such file."""
     try:
+        os.lstat(path)
         os.unlink(path)
     except FileNotFoundError:
         return
-    sync(os.path.dirname(path))
+    if is_durable:
+        sync(os.path.dirname(path))
 
 
 def say(text: object) -> None:

@@ -9,7 +9,7 @@ install_subdir('failoverd_drivers', install_dir: drivers_directory,
   exclude_directories: ['__pycache__', 'directory/__pycache__', 'mariadb/__pycache__',
     'postgresql/__pycache__', 'redis/__pycache__'])
 install_data('aside.py', 'certificate.py', 'unit.py', 'trees.py', install_dir: drivers_directory)
-install_data('disks.py', 'reach.py', 'seal.py', install_dir: drivers_directory)
+install_data('disks.py', 'health.py', 'reach.py', 'seal.py', install_dir: drivers_directory)
 # Servers load these, so they must suit those programs, however ours are linked or instrumented.
 libraries = {
   'postgresql-shim': ['shim/commits.c', 'shim/settings.c', 'shim/unlogged.c',

@@ -216,8 +216,8 @@ int pthread_create(pthread_t *thread, const pthread_attr_t *attributes, void *(*
 	void *session = is_source_changed && !is_primary ? current_session() : NULL;
 	if (session == NULL || !(runs(session, "start_slave") || runs(session, "start_all_slaves")))
 		return create(thread, attributes, run, argument);
-	(void)refuse("START SLAVE", "a CHANGE MASTER by hand can skip commits: run STOP SLAVE, and "
-	                            "failoverd starts the replication again");
+	(void)refuse("START SLAVE", "a CHANGE MASTER by hand can skip commits: run RESET SLAVE "
+	                            "ALL, and failoverd starts the replication again");
 	return EPERM;
 }
 

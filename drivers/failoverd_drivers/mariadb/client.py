@@ -7,6 +7,7 @@ import site
 import sys
 
 from driver import Failure
+from health import Silent
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -40,6 +41,14 @@ class Error(Failure):
         super().__init__(f"{who}: {cause.args[1] if has_code else cause}")
 
 
+class Timeout(Error, Silent):
+    pass
+
+
+def error_of(who: str, cause: Exception) -> Error:
+    return (Timeout if "timed out" in str(cause) else Error)(who, cause)
+
+
 class Link(pymysql.connections.Connection):  # type: ignore[misc,unused-ignore]
     def _request_authentication(self) -> None:
         """PyMySQL would log in without TLS if the server offers none."""
@@ -60,7 +69,7 @@ class Connection:
         try:
             self.link: Any = Link(**keywords)
         except (pymysql.MySQLError, OSError) as error:
-            raise Error(who, error) from None
+            raise error_of(who, error) from None
 
     def rows(self, statement: str, seconds: "float | None" = None) -> list[dict[str, str]]:
         """Runs one statement. NULL becomes an empty string."""
@@ -71,7 +80,7 @@ class Connection:
                 names = [column[0] for column in cursor.description or ()]
                 return [dict(zip(names, map(text, row))) for row in cursor.fetchall()]
         except (pymysql.MySQLError, OSError) as error:
-            raise Error(self.who, error) from None
+            raise error_of(self.who, error) from None
 
     def run(self, *statements: str, seconds: "float | None" = None) -> None:
         for statement in statements:
@@ -106,7 +115,7 @@ class Connection:
             while not self.link._read_packet().is_eof_packet():
                 pass
         except (pymysql.MySQLError, OSError) as error:
-            raise Error(self.who, error) from None
+            raise error_of(self.who, error) from None
 
     def is_idle(self) -> bool:
         """False if the connection has failed, or if the server has closed it."""

@@ -34,6 +34,7 @@ STRICT = "strict"  # no upgrade from release 0.10.0 is under way; see guard.py
 ADDRESSES = "addresses"  # see reach.py
 PROCESS = "process"  # identifies the server that the driver has started last
 PROMOTED = "promoted"  # identifies the server that may have been made writable
+PROMOTING = "promoting"  # a promotion has yet to make the server writable
 WAITING = "waiting"  # the node for which the primary waits
 FOLLOWING = "following"  # the primary, and a digest of the credentials for it
 ADMITTED = "admitted"  # a digest of the credentials that the running server has

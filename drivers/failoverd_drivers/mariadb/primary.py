@@ -2,6 +2,7 @@
 """The verbs `promote`, `wait-for`, `checkpoint`, `demote` and `stop`."""
 
 import driver
+import health
 from driver import Failure
 from failoverd_drivers.mariadb import layout
 from failoverd_drivers.mariadb.server import ANSWER, Server, until
@@ -76,9 +77,11 @@ def promote(server: Server) -> None:
     driver.remove(server.file(layout.DIVERGED))
     driver.write(server.own(layout.BINLOG_INDEX), server.sql.value("@@log_bin_index"))
     driver.write(server.own(layout.WRITER), server.sql.value("@@global.server_id"))
+    driver.write(server.own(layout.PROMOTING), "", is_durable=False)
     driver.write(server.own(layout.PROMOTED), driver.read(server.own(layout.PROCESS), ""))
     wait_for(server)
     allow_writes(server)
+    driver.remove(server.own(layout.PROMOTING), is_durable=False)
     events.resume(server)
 
 
@@ -132,13 +135,14 @@ def end_writes(server: Server) -> None:
 def demote(server: Server) -> None:
     """Keeps the server running if possible, so it can acknowledge the next primary's commits."""
     reason = driver.variable("REASON")
-    if not server.own_pid():
+    if not (pid := server.own_pid()):
         server.note_stranger()
         server.stop(0 if reason == FORCED or server.data_id() else float("inf"))
     elif reason == FORCED:
         server.kill()
     else:
         try:
+            health.check_awake(pid)
             end_writes(server)
         except (Failure, OSError) as failure:
             driver.say(f"killing the server: {failure}")

@@ -66,6 +66,7 @@ def has_lost_logs(server: "Server") -> bool:
 
 def stop_receiving(server: "Server") -> dict[str, str]:
     """Stops the I/O thread, and returns the resulting replication status."""
+    driver.remove(server.own(layout.FOLLOWING), is_durable=False)  # see serving.is_stopped_by_hand
     if (state := server.sql.row("SHOW SLAVE STATUS")).get("Slave_IO_Running", "No") == "No":
         return state
     server.sql.run("STOP SLAVE IO_THREAD", seconds=STOPPING)

@@ -8,6 +8,7 @@ from driver import Failure
 from failoverd_drivers.mariadb import access, donor, errant, gtid, layout, preflight, relay, tls
 from failoverd_drivers.mariadb.client import Connection, literal
 from failoverd_drivers.mariadb.server import ANSWER, Server, until
+from failoverd_drivers.mariadb.serving import is_promoted
 
 #: Seconds that `start` waits. If crash recovery takes longer, `status` reports when it is done.
 START = 10
@@ -85,7 +86,7 @@ def doubtful_xa(server: Server) -> "str | None":
 
 def obstacle(server: Server, primary: Connection) -> "str | None":
     """Why the copy cannot follow. A server that is not yet promoted may have more to apply."""
-    if not until(lambda: primary.value("@@read_only") in ("0", "OFF"), ANSWER):
+    if not until(lambda: is_promoted(primary), ANSWER):
         raise Failure(f"{primary.who} is not the primary yet")
     theirs = gtid.parse(primary.value("@@gtid_binlog_state"))
     applied = relay.Applied(server)
@@ -143,7 +144,7 @@ def follow(server: Server) -> None:
     primary = access.peer(server, node, ANSWER)
     try:
         relay.stop_receiving(server)
-        if primary.value("@@read_only") in ("0", "OFF"):  # before, it may have more to apply
+        if is_promoted(primary):  # before, it may have more to apply
             errant.forget_harmless(server, gtid.parse(primary.value("@@gtid_binlog_state")))
         relay.apply_rest(server)
         reason = obstacle(server, primary) or receive(server, node, primary.link.host)

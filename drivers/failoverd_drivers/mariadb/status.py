@@ -3,9 +3,10 @@
 
 import aside
 import driver
+import health
 import unit
 from driver import Failure
-from failoverd_drivers.mariadb import layout, preflight, tables
+from failoverd_drivers.mariadb import layout, preflight, serving, tables
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -15,6 +16,7 @@ if TYPE_CHECKING:
 CLIENTS = "Rpl_semi_sync_master_clients"
 AWAITS_ACK = "Waiting for semi-sync ACK from slave"
 AWAITS_SPACE = "Waiting for someone to free space"
+STOPPED_BY_HAND = "its replication was stopped by hand: run START SLAVE"
 # Seconds.
 PEER_ANSWER, APPLY_LAG = 1, 30
 SAFE = {**layout.SEMI_SYNC, **layout.DURABLE}
@@ -104,7 +106,8 @@ def of_primary(server: "Server") -> "Facts":
         facts.update({f"replica.{node}": received, "durable": min(received, position)})
         if end and received >= position:
             release(server, end)
-    return {**facts, "detail": problem or events.warning(server)}
+    facts["detail"] = problem or events.warning(server)
+    return health.with_causes(facts, serving.closed_by_hand(variables))
 
 
 def followed(server: "Server", state: dict[str, str]) -> "str | None":
@@ -113,8 +116,10 @@ def followed(server: "Server", state: dict[str, str]) -> "str | None":
 
     node, _, digest = driver.read(server.own(layout.FOLLOWING), "").partition(" ")
     addresses, receiver = driver.nodes().get(node, []), state.get("Slave_IO_Running", "No")
-    if receiver == "No" or state["Master_Host"] not in addresses or state["Using_Gtid"] == "No":
+    if state.get("Master_Host") not in addresses or state["Using_Gtid"] == "No":
         return None
+    if receiver == "No":
+        return node if serving.is_stopped_by_hand(state) else None
     if access.has_credentials(server) and digest != access.digest():
         return None
     if receiver != "Yes":
@@ -158,6 +163,8 @@ def of_replica(server: "Server") -> "Facts":
         return {**facts, "detail": state["Last_SQL_Error"] or layout.WRITTEN_TO}
     if problem := unsafe(variables, {**layout.DURABLE, "tx_read_only": "1"}):
         return {**facts, "detail": problem}
+    if serving.is_stopped_by_hand(state):
+        return health.with_causes({**facts, "follows": node}, STOPPED_BY_HAND)
     return {**facts, "follows": node, "detail": hindrance(state)}
 
 
@@ -208,29 +215,30 @@ def check_disk(server: "Server", facts: "Facts") -> "Facts":
     }
 
 
-def of_running(server: "Server") -> "Facts":
+def of_running(server: "Server", pid: int) -> "Facts":
+    process = serving.admission.inspect(pid)
     if not server.is_open():
         if server.may_be_writable():
             raise Failure("the server does not answer on its socket")
         return {"state": "starting"}
-    is_writable = server.sql.value("@@read_only") in ("0", "OFF")
-    facts = of_primary(server) if is_writable else of_replica(server)
+    facts = of_primary(server) if serving.is_primary(server) else of_replica(server)
     disk = check_disk(server, facts)
     kept_up, found = keep_up(server, facts), warnings(server, facts)
     details = [each.get("detail") for each in (disk, facts, kept_up, found)]
-    return {
+    facts = {
         **facts,
-        **found,
+        "ready": facts.get("ready") or found.get("ready"),
         **disk,
         "process": server.own_pid(),
         "resident": "yes",
         "detail": "; ".join(map(str, filter(None, details))) or None,
     }
+    return health.with_causes(facts, serving.refusal(server, process))
 
 
 def of_copy(server: "Server") -> "Facts":
-    if server.own_pid():
-        return of_running(server) if server.data_id() else {"state": "starting"}
+    if pid := server.own_pid():
+        return of_running(server, pid) if server.data_id() else {"state": "starting"}
     if server.pid():
         if not server.data_id():
             return {"state": "primary"}

@@ -9,7 +9,7 @@ import os
 
 import driver
 from driver import Failure
-from failoverd_drivers.mariadb import access, donor, gtid, guard, layout, listening, tables
+from failoverd_drivers.mariadb import access, donor, gtid, guard, layout, listening, relay, tables
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -61,6 +61,8 @@ def session_warnings(server: "Server", is_primary: bool) -> "Iterator[str]":
             yield f"a reader of the binary log may get commits that a takeover undoes: {user}"
         elif is_held_up and is_primary and state == "Waiting for backup lock":
             yield "writes wait for a backup's lock: stop the backup, and use --single-transaction"
+        elif is_held_up and is_primary:
+            yield "statements wait for a lock on a table: see SHOW PROCESSLIST"
         elif is_held_up and user == "system user":
             yield "a lock blocks the SQL thread: stop the backup or session that holds the lock"
 
@@ -85,7 +87,7 @@ def differences(server: "Server", node: str) -> list[str]:
     except Failure:
         return []
     if not gtid.includes(theirs["gtid_binlog_state"], history):
-        server.sql.run("STOP SLAVE IO_THREAD")  # the next `follow` decides whether it has diverged
+        relay.stop_receiving(server)  # the next `follow` decides whether it has diverged
         return ["the primary has forgotten transactions, as after RESET MASTER"]
     own = server.sql.variables("version", *ALIKE)
     releases = [[int(part) for part in each["version"].split(".")[:2]] for each in (own, theirs)]

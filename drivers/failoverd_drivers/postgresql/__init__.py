@@ -23,6 +23,7 @@
     pooler     PgBouncer
     storage    mount points and tablespaces
     cache      results that last until the configuration changes
+    serving    why a server that answers does not serve its clients
     upkeep     the checks that no takeover waits for
     status, replica, primary, copying, reload: the verbs
 

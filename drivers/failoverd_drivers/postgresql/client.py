@@ -8,6 +8,7 @@ import select
 from ctypes import c_char_p, c_int, c_void_p
 
 from driver import Failure, param
+from health import Crowded, Silent
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -80,7 +81,7 @@ class Denied(Failure):
     """The server's pg_hba.conf does not admit the user without a password."""
 
 
-class Full(Failure):
+class Full(Crowded):
     """The server has no free connection."""
 
 
@@ -162,7 +163,7 @@ class Connection:
 
     def wait(self, event: int) -> None:
         if not self.is_ready(self.seconds, event):
-            raise Failure(f"{self.who} does not answer")
+            raise Silent(f"{self.who} does not answer")
 
     def submit(self, statements: str) -> None:
         self.is_pending = True

@@ -139,7 +139,9 @@ def obstacle(server: "Server", primary: "Primary") -> "str | None":
         return None
     # Judge by the replayed position: the received WAL may end with part of a record, which does not
     # count.
-    server.sql.query("SELECT pg_wal_replay_resume()")
+    if server.sql.holds("pg_is_wal_replay_paused()"):
+        driver.say("resuming the paused replay, to compare the copy with its new primary")
+        server.sql.query("SELECT pg_wal_replay_resume()")
     if not until(lambda: server.sql.holds(status.IS_IDLE), REPLAY):
         raise Failure("it has yet to replay its WAL")
     return primary.obstacle(int(server.sql.value("SELECT " + status.REPLAYED)))
@@ -203,7 +205,7 @@ def follow(server: "Server") -> None:
             current_setting('primary_slot_name'), {layout.IS_STREAMING}""")
     if is_replica != "t" or server.is_promoting():
         raise Failure("the server is a primary")
-    if node and server.sql.holds("pg_is_wal_replay_paused()"):
+    if node and server.sql.holds("pg_is_wal_replay_paused()") and server.has_paused_itself():
         # A replica pauses when its primary has a higher max_connections or a similar limit, and
         # would then exit in its promotion. `start` gives it the values that it needs.
         server.stop()

@@ -9,7 +9,8 @@ import driver
 import unit
 from driver import Failure, param
 from failoverd_drivers.postgresql import layout, mistakes, pooler, shim, tls, wal
-from failoverd_drivers.postgresql.cache import Cache
+from failoverd_drivers.postgresql.cache import Cache, stamp
+from failoverd_drivers.postgresql.serving import Serving
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -148,7 +149,8 @@ class Server(layout.Layout):
     upkeep: "Upkeep | None" = None
 
     def __init__(self) -> None:
-        self.cache = Cache(self)
+        self.cache, self.serving = Cache(self), Serving(self)
+        self._needs: "tuple[object, dict[str, str]]" = None, {}
 
     def lock_file(self) -> list[str]:
         """Returns postmaster.pid's lines: PID, data, time, port, socket, address, key, state."""
@@ -277,14 +279,14 @@ class Server(layout.Layout):
         self._connection = None
 
     def refresh(self) -> None:
-        """Drops the cached connection unless the postmaster would accept a new one. Otherwise the
-        connection could hide a postmaster that hangs, or delay a smart shutdown."""
+        """Drops the cached connection unless the server is ready, or it would delay a smart
+        shutdown."""
         try:
-            lock = self.lock_file() if self._connection and self._connection.is_idle() else []
-            stat = driver.read(f"/proc/{lock[0]}/stat", "") if lock[7:8] == ["ready"] else ""
+            is_idle = self._connection and self._connection.is_idle()
+            is_usable = is_idle and self.is_ready()
         except (Failure, OSError):
-            stat = ""
-        if stat.rpartition(") ")[2][:1] not in ("R", "S"):
+            is_usable = False
+        if not is_usable:
             self.hang_up()
             self._found = None
 
@@ -359,6 +361,18 @@ class Server(layout.Layout):
             if own.isdigit() and int(own) < int(least):
                 needed[name] = least
         return needed
+
+    def has_paused_itself(self) -> bool:
+        """Returns whether the running server has a limit below its primary's. It then pauses its
+        replay, after it has put the primary's value into pg_control."""
+        if self._needs[0] != (version := stamp(self.file("global/pg_control"))):
+            self._needs = version, self.control_data()
+        return self.sql.holds(
+            " OR ".join(
+                f"current_setting('{name}')::int < {int(self._needs[1][label + ' setting'])}"
+                for name, (label, _) in AT_LEAST.items()
+            )
+        )
 
     def raised_limits(self) -> list[str]:
         """Returns the settings that the last start raised to a value from `too_low`."""

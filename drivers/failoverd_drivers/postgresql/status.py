@@ -5,6 +5,7 @@ import os
 
 import aside
 import driver
+import health
 from driver import Failure
 from failoverd_drivers.postgresql import (
     access,
@@ -12,6 +13,7 @@ from failoverd_drivers.postgresql import (
     layout,
     logical,
     mistakes,
+    serving,
     shim,
     slots,
     timelines,
@@ -48,7 +50,8 @@ SENDERS = """
 #: that.
 REPLICA = f"""
     SELECT {RECEIVED}, {REPLAYED}, {IS_STREAMING}, pg_is_wal_replay_paused(),
-        current_setting('primary_conninfo'), current_setting('primary_slot_name')
+        current_setting('primary_conninfo'), current_setting('primary_slot_name'),
+        {serving.SILENT_SINCE}
     WHERE {HAS_REPLAYED}"""
 FOREIGN = "it has replayed a timeline that failoverd did not make"
 STUCK = 0.5  # seconds
@@ -172,9 +175,9 @@ def confirmed_column(server: "Server", has_whole_records: bool) -> str:
 
 def of_primary(server: "Server") -> "Facts":
     detail = renew_access(server)
-    names, position, page = server.sql.row("""
+    names, position, page, writer = server.sql.row(f"""
         SELECT current_setting('synchronous_standby_names'), pg_current_wal_flush_lsn() - '0/0',
-            current_setting('wal_block_size')""")
+            current_setting('wal_block_size'), {serving.OLDEST_WRITER}""")
     tag = timelines.current_tag(server) if server.has_id else ""
     nodes, problem = awaited(server, names, tag)
     ends_within_page = int(position) % int(page) != 0
@@ -193,12 +196,12 @@ def of_primary(server: "Server") -> "Facts":
     for user, slot, flushed in senders:
         if user == layout.ROLE and slot in known and flushed:
             facts["replica." + known[slot]] = flushed
-    return {
-        **facts,
-        "ready": detail and "no",
-        "detail": problem or detail,
-        **blocked_settings(server),
-    }
+    lagging = [
+        (slot, end) for user, slot, end in senders if user == layout.ROLE and end != position
+    ]
+    facts = {**facts, "ready": detail and "no", "detail": problem or detail}
+    cause = server.serving.of_primary(position, writer, *lagging)
+    return {**facts, **blocked_settings(server), "cause": cause}
 
 
 def why_not_streaming(server: "Server", node: str, slot: str, position: int) -> "Facts":
@@ -264,7 +267,7 @@ def of_replica(server: "Server") -> "Facts":
         raise Failure("the server may be about to become the primary")
     if not (rows := until(lambda: server.sql.query(REPLICA), AWAKE)):
         return {"state": "starting"}
-    position, replayed, is_streaming, is_paused, conninfo, slot = rows[0]
+    position, replayed, is_streaming, is_paused, conninfo, slot, silent_since = rows[0]
     node = followed(conninfo, slot)
     facts = {
         "state": "replica",
@@ -273,13 +276,16 @@ def of_replica(server: "Server") -> "Facts":
         "follows": node,
         "pending-restart": "yes" if server.raised_limits() else None,
         **renew_access_of_replica(server),
+        "cause": server.serving.of_replica(replayed != position and replayed, silent_since),
     }
     if reason := why_diverged(server):
         return {**facts, "state": "diverged", "detail": reason}
     if reason := unsafe_setting(server):
         return {**facts, "follows": None, "detail": reason}
-    if is_paused == "t":
+    if is_paused == "t" and server.has_paused_itself():
         return {**facts, "follows": None, "detail": "its replay is paused"}
+    if is_paused == "t":
+        facts["cause"] = "its replay was paused by hand: run SELECT pg_wal_replay_resume()"
     if node and is_streaming != "t":
         return {
             **facts,
@@ -351,9 +357,10 @@ def upkeep_findings(server: "Server", facts: "Facts") -> "Facts":
     return server.upkeep.findings(facts, is_after_verb)
 
 
-def of_running(server: "Server") -> "Facts":
+def of_running(server: "Server", pid: int) -> "Facts":
     from failoverd_drivers.postgresql.client import NotOpen
 
+    process = server.serving.admission.inspect(pid)
     try:
         is_replica, loaded_at, *files = server.sql.row("""
             SELECT pg_is_in_recovery(), pg_conf_load_time(),
@@ -369,16 +376,19 @@ def of_running(server: "Server") -> "Facts":
             raise Failure(f"{cause}; {failure}") from None
         raise
     server.cache.validate(loaded_at, *files, server.file(tls.CERTIFICATE))
+    refusal = server.serving.refusal(process)
     facts = of_replica(server) if is_replica == "t" else of_primary(server)
     warning = renew_sockets(server)
     found = upkeep_findings(server, facts)
     details = [facts.get("detail") or warning, found.get("detail")]
-    return {
+    hindrance = facts.pop("cause", None)
+    facts = {
         **facts,
         "ready": facts.get("ready") or found.get("ready"),
         "archiving-fails": found.get("archiving-fails"),
         "detail": "; ".join(str(each).strip() for each in details if each) or None,
     }
+    return health.with_causes(facts, refusal, hindrance)
 
 
 def of_stopped(server: "Server") -> "Facts":
@@ -413,7 +423,7 @@ def user_data(server: "Server") -> "str | None":
 
 def status(server: "Server") -> "Facts":
     server.has_id = bool(data_id := server.data_id())
-    facts = of_running(server) if server.postmaster() else of_stopped(server)
+    facts = of_running(server, pid) if (pid := server.postmaster()) else of_stopped(server)
     if facts["state"] != "primary" and not server.is_whole():
         return {"state": "empty", **aside.status(server.beside())}
     facts = within_own_history(server, facts)

@@ -61,7 +61,6 @@ class Upkeep:
         self.sign: "tuple[object, ...] | None" = None
         self.facts: Facts = {}
         self.due = 0.0
-        self.tested_at = ""
         self.checkpointed_timeline = 0
         self.fails_to_archive = False
 
@@ -161,15 +160,8 @@ class Upkeep:
         ]
         return problems, [drift.surplus_rule(own, primary), *idle]
 
-    def test_login(self) -> None:
-        """Tries a new connection, since the cached one would hide rules that refuse logins."""
-        if driver.IS_RESIDENT and self.tested_at != self.server.cache.loaded_at:
-            self.server.connect()
-            self.tested_at = self.server.cache.loaded_at
-
     def run(self, facts: "Facts") -> "Facts":
         try:
-            self.test_login()
             is_primary = facts["state"] == "primary"
             problems, warnings = self.of_primary() if is_primary else self.of_replica(facts)
             self.server.cache.get(successor.remember)

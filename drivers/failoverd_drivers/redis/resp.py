@@ -7,6 +7,7 @@ import io
 import driver
 import reach
 from driver import Failure
+from health import Crowded
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -34,7 +35,15 @@ class Busy(Overload):
     """The server is running a long script."""
 
 
-class Full(Overload):
+class Working(Busy):
+    """The server is running a command during which it answers nobody."""
+
+
+class Halted(Overload):
+    """An administrator keeps the server from running commands, for as long as that takes."""
+
+
+class Full(Overload, Crowded):
     """The server has reached `maxclients`."""
 
 

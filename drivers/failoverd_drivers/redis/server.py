@@ -5,12 +5,14 @@ The server inherits a lock on a file that says how to reach it. So the driver kn
 server runs without asking it, and never uses the ID of a process that has exited.
 """
 
+import _socket
 import fcntl
 import os
 import time
 
 import driver
 from driver import Failure
+from health import Silent
 
 from . import listening, overload, position, tls
 from .files import DIRTY, OWN, RESTARTING
@@ -105,7 +107,8 @@ class Server:
             link, Server.link = Server.link, None
             Server.link = self._resume(link, record, timeout) or self.connect_anew(timeout)
         except OSError as error:
-            raise Failure(f"the server runs, but does not answer: {error}") from None
+            kind = Silent if isinstance(error, _socket.timeout) else Failure
+            raise kind(f"the server runs, but does not answer: {error}") from None
         return Server.link
 
     def _resume(

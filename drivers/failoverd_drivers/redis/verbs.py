@@ -7,13 +7,14 @@ import time
 import aside
 import disks
 import driver
+import health
 import reach
 import seal
 from driver import Failure
 
-from . import appending, drift, listening, overload, peers, position, tls
+from . import appending, drift, listening, overload, peers, position, serving, tls
 from .files import DIRTY, LIBRARY, OWN, RESTARTING, TRANSIENT, TWINS, Files, library
-from .resp import Busy, Connection, Full, Overload, Refusal
+from .resp import Connection, Full, Overload, Refusal
 from .server import NOBODY, PEER, Server, peer_password, peer_user, wait
 from .settings import Settings
 
@@ -222,12 +223,15 @@ class Copy:
     def status(self) -> "Facts":
         if self.server.runs():
             try:
+                process = serving.await_answer(self.server)
                 facts = self.running_status()
             except Overload as refusal:
-                facts = overload.status(refusal)
-            else:
-                overload.remember(facts)
-            return facts
+                return overload.status(refusal)
+            overload.remember(facts)
+            if not (facts.get("resident") and facts["id"] and driver.variable("SECRET")):
+                return facts
+            cause = serving.refusal(self.server, process, facts["state"] == "primary")
+            return health.with_causes(facts, cause)
         head = self.files.head()
         facts = self.stopped_status(head)
         try:
@@ -633,6 +637,7 @@ class Copy:
         data_id = driver.variable("DATA_ID")
         if purpose(link).startswith(PROMOTED) and link.info()["role"] == "master":
             return
+        overload.remember({})
         follow_nobody(link)
         info = self.server.wait_info(link, is_loaded)
         if self.data_id(link) != data_id:
@@ -696,13 +701,14 @@ class Copy:
         """Demotes without killing a server that is merely overloaded, which would lose writes."""
         while True:
             try:
+                serving.await_answer(self.server)
                 return self.end_writes(self.server.connect(), drains=True)
             except Full:
                 driver.say("shutting the server down, because it has no free connection")
                 return self.server.terminate()
-            except Busy as refusal:
-                overload.status(refusal)  # raises if the script has run for too long
-                driver.say("waiting for a script to end")
+            except Overload as refusal:
+                cause = overload.status(refusal)["detail"]  # raises if it has lasted for too long
+                driver.say(f"waiting, because {cause}")
                 time.sleep(1)
 
     def end_writes(self, link: Connection, drains: bool) -> None:

@@ -178,7 +178,7 @@ def test_a_long_script_is_no_failure_and_a_move_waits_for_it(make, product):
         facts = alpha.run("status")
         assert (facts["state"], facts["id"]) == ("primary", ID) and "replica.beta" in facts
         demote = alpha.spawn("demote", subprocess.PIPE, REASON="move")
-        assert b"waiting for a script" in demote.stderr.readline()
+        assert b"waiting, because the server is busy with a script" in demote.stderr.readline()
     assert b"state=replica" in demote.communicate(timeout=60)[0]
 
 

@@ -167,14 +167,14 @@ class Directory(Store):
 
 
 class Writer(threading.Thread):
-    def __init__(self, store):
+    def __init__(self, store, period=0.05):
         super().__init__()
-        self.store, self.is_over = store, threading.Event()
+        self.store, self.period, self.is_over = store, period, threading.Event()
         self.acknowledged = {}  # item: when
 
     def run(self):
         item = 0
-        while not self.is_over.wait(0.05):
+        while not self.is_over.wait(self.period):
             item += 1
             if self.store.put_as_client(item):
                 self.acknowledged[item] = boottime()
