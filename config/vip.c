@@ -358,15 +358,17 @@ const struct rule address_rules[] = {
     {.sentence = NULL},
 };
 
+bool address_shares_prefix(const struct address *a, const struct address *b, unsigned bits)
+{
+	for (unsigned bit = 0; bit < bits && bit < ADDRESS_BYTES * 8; bit++)
+		if (((a->bytes[bit / 8] ^ b->bytes[bit / 8]) & 0x80 >> bit % 8) != 0)
+			return false;
+	return a->family == b->family;
+}
+
 bool address_is_in_network(const struct config_resource *resource, const struct address *address)
 {
-	if (address->family != resource->address.family)
-		return false;
-	for (unsigned bit = 0; bit < resource->prefix; bit++)
-		if (((address->bytes[bit / 8] ^ resource->address.bytes[bit / 8]) &
-		     0x80 >> bit % 8) != 0)
-			return false;
-	return true;
+	return address_shares_prefix(&resource->address, address, resource->prefix);
 }
 
 static uint8_t paths_of(const struct config *config, const struct config_resource *resource)

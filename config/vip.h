@@ -47,3 +47,5 @@ extern const struct rule address_rules[];
 /* Fills setup.roles[i].paths with this member's paths that share a network with an address of the
  * role. Empty if this host is not a member. */
 void paths_find(struct config *config);
+/* Returns whether two addresses have the same family, and the same first `bits` bits. */
+bool address_shares_prefix(const struct address *a, const struct address *b, unsigned bits);

@@ -27,6 +27,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/vip.h"
 #include "daemon/platform/linux/net/netlink.h"
 #include "daemon/platform/linux/net/sockets.h"
 
@@ -43,7 +44,7 @@ struct own {
 
 static bool is_equal(const struct address *a, const struct address *b)
 {
-	return netlink_share_prefix(a, b, 8 * (unsigned)address_bytes(a->family));
+	return address_shares_prefix(a, b, 8 * (unsigned)address_bytes(a->family));
 }
 
 static int search_own(const struct nlmsghdr *message, void *context)
@@ -59,7 +60,7 @@ static int search_own(const struct nlmsghdr *message, void *context)
 	}
 	own->has |=
 	    role == NULL || (found.prefix <= role->prefix &&
-	                     netlink_share_prefix(&found.local, &role->address, found.prefix));
+	                     address_shares_prefix(&found.local, &role->address, found.prefix));
 	own->is_ahead |= own->is_passed && (found.flags & IFA_F_SECONDARY) == 0;
 	return MNL_CB_OK;
 }
@@ -92,7 +93,7 @@ static int search_company(const struct nlmsghdr *message, void *context)
 	if (!is_equal(&found.local, &role->address)) {
 		const uint8_t bits = found.prefix < role->prefix ? found.prefix : role->prefix;
 		company->is_shared |=
-		    found.is_own && netlink_share_prefix(&found.local, &role->address, bits);
+		    found.is_own && address_shares_prefix(&found.local, &role->address, bits);
 	} else if (found.index == company->index) {
 		company->is_prefixed |= is_prefixed(&found);
 		company->is_primary |= is_prefixed(&found) && (found.flags & IFA_F_SECONDARY) == 0;

@@ -17,6 +17,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include "config/vip.h"
 #include "daemon/platform/blocking.h"
 #include "daemon/platform/linux/net/netlink.h"
 #include "daemon/platform/linux/net/sockets.h"
@@ -47,7 +48,7 @@ static int rank_interface(const struct nlmsghdr *message, void *context)
 	    found.index == LOOPBACK_INDEX)
 		return MNL_CB_OK;
 	const uint8_t bits = found.prefix < sought->prefix ? found.prefix : sought->prefix;
-	if (bits > sought->rank && netlink_share_prefix(&found.local, &sought->network, bits)) {
+	if (bits > sought->rank && address_shares_prefix(&found.local, &sought->network, bits)) {
 		sought->index = found.index;
 		sought->rank = bits;
 	}

@@ -267,14 +267,6 @@ bool netlink_read_address(const struct nlmsghdr *message, struct netlink_address
 	return true;
 }
 
-bool netlink_share_prefix(const struct address *a, const struct address *b, unsigned bits)
-{
-	for (unsigned bit = 0; bit < bits && bit < ADDRESS_BYTES * 8; bit++)
-		if (((a->bytes[bit / 8] ^ b->bytes[bit / 8]) & 0x80 >> bit % 8) != 0)
-			return false;
-	return a->family == b->family;
-}
-
 static int take_part(const struct nlattr *attribute, void *context)
 {
 	struct network_link *link = context;

@@ -141,8 +141,6 @@ struct netlink_address {
 
 /* Parses a message about an IP address. Returns false if the message is about something else. */
 bool netlink_read_address(const struct nlmsghdr *message, struct netlink_address *address);
-/* Whether two addresses have the same family, and the same first `bits` bits. */
-bool netlink_share_prefix(const struct address *a, const struct address *b, unsigned bits);
 
 /* Adds or deletes a route of lowest priority from an IPv4 address to its network over the
  * interface. The kernel also removes the route with the address. Returns 0 or an errno. */

@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "config/vip.h"
 #include "daemon/platform/network.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/windows/net/network.h"
@@ -238,13 +239,7 @@ static unsigned find_called(const struct network *network, const struct sought *
 
 static bool is_in(const struct address *address, const struct sought *sought)
 {
-	if (address->family != sought->network.family)
-		return false;
-	for (unsigned bit = 0; bit < sought->prefix && bit < ADDRESS_BYTES * 8; bit++)
-		if (((address->bytes[bit / 8] ^ sought->network.bytes[bit / 8]) &
-		     0x80 >> bit % 8) != 0)
-			return false;
-	return true;
+	return address_shares_prefix(address, &sought->network, sought->prefix);
 }
 
 static unsigned recall_in_network(const struct picture *known, const struct sought *sought)
