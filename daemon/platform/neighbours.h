@@ -43,5 +43,3 @@ void neighbours_read(struct neighbours *neighbours,
 /* Adds a host from the cache to the list. Link-local addresses are left out, because they cannot be
  * told from those of other members. */
 void neighbourhood_add(struct neighbourhood *found, const struct address *address, bool is_recent);
-/* Returns an address that only a default route leads to. Nothing is sent to it. */
-struct address neighbourhood_beyond(uint8_t family);

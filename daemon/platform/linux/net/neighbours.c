@@ -93,7 +93,8 @@ static int take_neighbour(const struct nlmsghdr *message, void *context)
 	const struct ndmsg *body = mnl_nlmsg_get_payload(message);
 	struct address address = {.family = survey->family};
 
-	if (message->nlmsg_type == RTM_NEWNEIGH && mnl_nlmsg_get_payload_len(message) >= sizeof *body &&
+	if (message->nlmsg_type == RTM_NEWNEIGH &&
+	    mnl_nlmsg_get_payload_len(message) >= sizeof *body &&
 	    (unsigned)body->ndm_ifindex == survey->index &&
 	    (body->ndm_state & (NUD_REACHABLE | NUD_STALE | NUD_DELAY | NUD_PROBE)) != 0 &&
 	    mnl_attr_parse(message, sizeof *body, take_destination, &address) == MNL_CB_STOP)
@@ -114,9 +115,13 @@ static void list_cache(struct network *network, struct survey *survey)
 	(void)netlink_ask(network, message, take_neighbour, survey);
 }
 
+/* Looks up the route to an address that is reserved for documentation (RFC 5737, RFC 3849), which
+ * is far cheaper than listing the routes of a router. Nothing is sent. */
 static void find_gateway(struct network *network, const struct survey *survey)
 {
-	const struct address beyond = neighbourhood_beyond(survey->family);
+	static const struct address ipv4 = {ADDRESS_IPV4, {203, 0, 113, 253}};
+	static const struct address ipv6 = {ADDRESS_IPV6, {0x20, 0x01, 0x0d, 0xb8, 0xff, 0xfd}};
+	const struct address beyond = survey->family == ADDRESS_IPV4 ? ipv4 : ipv6;
 	struct netlink_neighbour hop = {beyond, survey->index};
 
 	if (netlink_next_hop(network, nullptr, &hop) && hop.index == survey->index &&

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/vip.h"
 #include "daemon/platform/windows/net/ping.h"
 #include "daemon/platform/windows/net/sockets.h"
 
@@ -23,7 +24,8 @@ struct neighbours {
 	uint8_t family;
 	unsigned index;
 	struct address own;
-	atomic_uint users; /* the opener and the questions under way; the last one frees the struct */
+	atomic_uint
+	    users; /* the opener and the questions under way; the last one frees the struct */
 	struct slot {
 		struct neighbours *of;
 		_Atomic enum slot_state state;
@@ -76,60 +78,70 @@ static void list_cache(const struct neighbours *neighbours, struct neighbourhood
 	if (neighbours->api->get_neighbours == nullptr ||
 	    neighbours->api->get_neighbours(system_family(neighbours), &table) != NO_ERROR)
 		return;
-	for (const MIB_IPNET_ROW2 *row = table->Table; row < table->Table + table->NumEntries; row++)
+	for (const MIB_IPNET_ROW2 *row = table->Table; row < table->Table + table->NumEntries;
+	     row++)
 		if (row->InterfaceIndex == neighbours->index && row->State >= NlnsProbe &&
 		    row->State <= NlnsReachable && sockaddr_read(&row->Address, &address))
 			neighbourhood_add(found, &address, row->State != NlnsStale);
 	neighbours->api->free_table(table);
 }
 
-/* Returns whether the best route to `to` leaves by the interface, and sets *hop to its gateway.
- * With `is_bound`, only routes over that interface count. */
-static bool find_route(const struct neighbours *neighbours, const struct address *to, bool is_bound,
-                       struct address *hop)
+static void find_gateway(const struct neighbours *neighbours, struct neighbourhood *found)
 {
-	SOCKADDR_INET destination, source;
-	MIB_IPFORWARD_ROW2 route = {};
+	MIB_IPFORWARD_TABLE2 *table = nullptr;
+	const struct address none = {.family = neighbours->family};
+	ULONG least = ULONG_MAX;
+	struct address hop;
 
-	(void)sockaddr_fill(to, 0, &destination);
-	if (neighbours->api->get_route(nullptr, is_bound ? neighbours->index : 0, nullptr,
-	                               &destination, 0, &route, &source) != NO_ERROR ||
-	    route.InterfaceIndex != neighbours->index || !sockaddr_read(&route.NextHop, hop))
-		return false;
-	if (address_is_same(hop, &(struct address){.family = hop->family}))
-		*hop = (struct address){};
-	return true;
+	if (neighbours->api->get_routes == nullptr ||
+	    neighbours->api->get_routes(system_family(neighbours), &table) != NO_ERROR)
+		return;
+	for (const MIB_IPFORWARD_ROW2 *row = table->Table; row < table->Table + table->NumEntries;
+	     row++)
+		if (row->InterfaceIndex == neighbours->index &&
+		    row->DestinationPrefix.PrefixLength == 0 && row->Metric < least &&
+		    sockaddr_read(&row->NextHop, &hop) && !address_is_same(&hop, &none)) {
+			found->gateway = hop;
+			least = row->Metric;
+		}
+	neighbours->api->free_table(table);
 }
 
 bool neighbours_survey(struct neighbours *neighbours, const char *interface,
                        struct neighbourhood *found)
 {
-	const struct address beyond = neighbourhood_beyond(neighbours->family);
-
 	*found = (struct neighbourhood){};
 	neighbours->index = network_index(neighbours->network, interface);
-	if (neighbours->index == 0 || neighbours->api->get_addresses == nullptr ||
-	    neighbours->api->get_route == nullptr)
+	if (neighbours->index == 0 || neighbours->api->get_addresses == nullptr)
 		return false;
 	find_own(neighbours, found);
 	if (found->own.family == 0 || address_is_loopback(&found->own))
 		return false;
 	neighbours->own = found->own;
-	if (!find_route(neighbours, &beyond, true, &found->gateway))
-		found->gateway = (struct address){};
+	find_gateway(neighbours, found);
 	list_cache(neighbours, found);
 	return true;
 }
 
 bool neighbours_is_near(struct neighbours *neighbours, const struct address *address)
 {
-	const struct network_address place = {.address = *address};
-	struct address hop;
-	bool is_own = true;
+	MIB_UNICASTIPADDRESS_TABLE *table = nullptr;
+	bool is_near = false, is_own = false;
+	struct address own;
 
-	return find_route(neighbours, address, address_is_link_local(address), &hop) &&
-	       hop.family == 0 &&
-	       network_present(neighbours->network, &place, &is_own, nullptr) == CODE_OK && !is_own;
+	if (neighbours->api->get_addresses(system_family(neighbours), &table) != NO_ERROR)
+		return false;
+	for (ULONG i = 0; i < table->NumEntries; i++) {
+		const MIB_UNICASTIPADDRESS_ROW *row = &table->Table[i];
+
+		if (!sockaddr_read(&row->Address, &own))
+			continue;
+		is_own |= address_is_same(&own, address);
+		is_near |= row->InterfaceIndex == neighbours->index &&
+		           address_shares_prefix(&own, address, row->OnLinkPrefixLength);
+	}
+	neighbours->api->free_table(table);
+	return is_near && !is_own;
 }
 
 /* --- questions and answers */
@@ -160,7 +172,8 @@ bool neighbours_ask(struct neighbours *neighbours, const struct address *address
 		slot->state = SLOT_FREE;
 		return false;
 	}
-	*slot = (struct slot){neighbours, SLOT_ASKING, neighbours->index, neighbours->own, *address};
+	*slot =
+	    (struct slot){neighbours, SLOT_ASKING, neighbours->index, neighbours->own, *address};
 	neighbours->users++;
 	if (QueueUserWorkItem(ask, slot, WT_EXECUTELONGFUNCTION))
 		return true;
