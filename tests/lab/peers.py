@@ -8,6 +8,7 @@ All times are the defaults of the programs. They have to be installed on this ho
 
 import json
 import shutil
+import time
 
 from .cluster import CLIENT_INDEX
 from .disks import Disk
@@ -131,9 +132,10 @@ class Patroni(Peer):
             file.write_text(json.dumps(self._patroni(name)))
             self.hosts[name].run(["install", "-d", "-o", "postgres", "/run/postgresql"])
             self.hosts[name].start("patroni", as_user("postgres", "patroni", file))
+        leader = lab.wait_for(self._leader_with_standby, 2 * PATIENCE, self.report)
+        Ledger(self.client, lab.directory / "commits").sql(self.address(leader), TABLE)
+        for name in NODES:
             self.start_keepalived(name, "http://127.0.0.1:8008/primary")
-        lab.wait_for(self._has_synchronous_standby, 2 * PATIENCE, self.report)
-        Ledger(self.client, lab.directory / "commits").sql(ADDRESS, TABLE)
         self.visit("postgresql", period)
 
     def _etcd(self, name):
@@ -175,7 +177,11 @@ class Patroni(Peer):
             },
         }
 
-    def _has_synchronous_standby(self):
-        """It is asked at the role's address, so that is up as well."""
-        wait = ["curl", "-sf", "-m1", "--noproxy", "*", f"http://{ADDRESS}:8008/cluster"]
-        return "sync_standby" in self.client.run(["sh", "-c", 'sleep 1; "$@"', "sh", *wait])[1]
+    def _leader_with_standby(self):
+        """Each look costs Patroni a query, so there is only one in a second."""
+        time.sleep(1)
+        url = f"http://{self.address('alpha')}:8008/cluster"
+        code, text = self.client.run(["curl", "-sf", "-m10", "--noproxy", "*", url])
+        members = json.loads(text)["members"] if code == 0 else []
+        roles = {member["role"]: member["name"] for member in members}
+        return "sync_standby" in roles and roles.get("leader")

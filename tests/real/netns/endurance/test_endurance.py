@@ -20,6 +20,8 @@ from lab.postgresql import PATIENCE, RESOURCE, ROLE
 from lab.served import ADDRESS, CLIENT_NETWORK, RoutedPostgres
 
 MINUTES = float(os.environ.get("FAILOVERD_ENDURANCE_MINUTES") or 60)
+#: A shorter run may end before the first backup does.
+TRIAL_MINUTES = 10
 DISK_GB = 15
 SCALE, CLIENTS = 20, 16
 #: The package's memory, and a checkpoint at least every 30 seconds. A replica that falls behind
@@ -156,3 +158,5 @@ def test_hard_work_causes_no_move(make):
             print(f"result: {count} times {remark}")
     assert load.wait_end(PATIENCE) == 0, load.text()
     assert cluster.ledger.violations(ADDRESS) == []
+    if MINUTES >= TRIAL_MINUTES:
+        assert [name for name, chore in chores.items() if "done" not in chore.text()] == []
