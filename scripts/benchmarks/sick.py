@@ -73,14 +73,17 @@ class Outage(Row):
 
 def outage(contender: Any, since: float) -> float | None:
     """The seconds from the first pause of the commits to the end of the last, or None if it is too
-    early to say."""
+    early to say. Without a pause, it is the longest time between two commits."""
     times = sorted(each.ended for each in contender.visitor.attempts() if each.server)
-    pauses = [(a, b) for a, b in zip(times, times[1:]) if b > since and b - a > PAUSE_S]
+    gaps = [(a, b) for a, b in zip(times, times[1:]) if b > since]
+    pauses = [(a, b) for a, b in gaps if b - a > PAUSE_S]
     if pauses and times[-1] - pauses[-1][1] >= STEADY_S:
         return float(pauses[-1][1] - pauses[0][0])
     if boottime() - since < LIMIT + STEADY_S:
         return None
-    return math.inf if pauses or times[-1] < since + LIMIT else 0.0
+    if pauses or times[-1] < since + LIMIT:
+        return math.inf
+    return float(max(b - a for a, b in gaps))
 
 
 def meet(fault: Callable[[Any, str], object], names: list[str]) -> dict[str, float]:
