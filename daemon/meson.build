@@ -161,6 +161,7 @@ optional_sources = files(
   'replica/copy.c',
   'replica/driver.c',
   'replica/environment.c',
+  'replica/progress.c',
   'replica/resident.c',
   'replica/secret.c',
   'replica/server.c',

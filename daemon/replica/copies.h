@@ -92,8 +92,8 @@ struct copy_client {
 	 * that differs from the goal. */
 	void (*heard)(struct resource *resource, enum copy_verb verb, enum copy_state state,
 	              const char *why);
-	/* Called when `promote` has reported progress. */
-	void (*progressed)(struct resource *resource);
+	/* Called when the copy has advanced on its way to being the primary. */
+	void (*progressed)(struct resource *resource, const char *text);
 	/* Called with GOAL_DEMOTE when no status shows the demotion, but the copy can acknowledge
 	 * nothing more; see proto/replica/silence.c. */
 	void (*silenced)(struct resource *resource);

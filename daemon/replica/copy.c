@@ -614,7 +614,7 @@ void copy_ended(void *context, const struct driver_result *result)
 	struct copy *copy = context;
 	const struct instant now = platform_now();
 	copy->is_running = false;
-	copy->progress[0] = '\0';
+	copy_end_progress(copy, result);
 	copy->attempts[copy->verb].ended_at = copy->attempts[VERB_STATUS].ended_at = now;
 	if (copy->verb != VERB_STATUS) {
 		copy->stirred_at = now;
@@ -640,13 +640,6 @@ void copy_ended(void *context, const struct driver_result *result)
 		miss(copy, result);
 	}
 	wake(copy);
-}
-
-void copy_progressed(void *context)
-{
-	const struct copy *copy = context;
-	if (copy->verb == VERB_PROMOTE && copy->goal == GOAL_PRIMARY)
-		copy->client->progressed(copy->client->resource);
 }
 
 /* --- the resource */

@@ -69,6 +69,7 @@ struct copy {
 
 	enum copy_verb failing; /* the verb that `trouble` is about, unless `trouble` is "" */
 	char trouble[DETAIL_BYTES], detail[DETAIL_BYTES], progress[DETAIL_BYTES];
+	struct instant log_progress_at; /* 0 while nothing reports progress */
 	/* The error of a verb that an operator requested. It is kept for a while, so that the
 	 * operator's command can show it. */
 	char command_trouble[DETAIL_BYTES];
@@ -81,6 +82,8 @@ void copy_turn(void *copy);
 void copy_watch_demotion(void *copy);
 void copy_ended(void *copy, const struct driver_result *result);
 void copy_progressed(void *copy);
+/* Forgets the progress of the verb that has ended, unless the copy is still starting. */
+void copy_end_progress(struct copy *copy, const struct driver_result *result);
 /* Checks one copy for a new order from the member; any resulting work is done later, from the event
  * loop. */
 void copy_check(struct copy *copy);

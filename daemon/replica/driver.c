@@ -60,6 +60,7 @@ struct driver {
 	struct status_reader reader;
 	struct output_lines lines;    /* splits the resident driver's answer into lines */
 	char kept[OUTPUT_LINE_BYTES]; /* the verb's last line about data set aside, not redacted */
+	char progress[DETAIL_BYTES];  /* the value of the verb's last progress= line, redacted */
 	struct driver_result result;
 };
 
@@ -239,16 +240,20 @@ static bool has_secret(const struct driver *driver, const char *line)
  * grows with the amount of data, so no fixed timeout suits them. */
 static bool may_report_progress(enum copy_verb verb)
 {
-	return verb == VERB_CREATE || verb == VERB_PROMOTE || verb == VERB_CHECKPOINT;
+	return verb == VERB_CREATE || verb == VERB_START || verb == VERB_PROMOTE ||
+	       verb == VERB_CHECKPOINT;
 }
 
 /* Examines each output line of the running verb. Returns true if the line must not be logged. */
 static bool take_line(void *context, const char *line)
 {
+	static const char key[] = "progress=";
 	struct driver *driver = context;
-	if (may_report_progress(driver->verb) &&
-	    strncmp(line, "progress=", strlen("progress=")) == 0) {
-		timer_set(driver->timer, limit_of(driver));
+	if (strncmp(line, key, strlen(key)) == 0) {
+		if (may_report_progress(driver->verb))
+			timer_set(driver->timer, limit_of(driver));
+		publish(driver, has_secret(driver, line) ? "" : line + strlen(key),
+		        driver->progress);
 		driver->options.progressed(driver->options.owner);
 	}
 	if (has_secret(driver, line) || status_has_line(line))
@@ -481,6 +486,7 @@ void driver_run(struct driver *driver, enum copy_verb verb, const struct copy_or
 	driver->stage = STAGE_WAITING;
 	driver->verb = verb;
 	driver->order = *order;
+	driver->progress[0] = '\0';
 	driver->slot = &driver->slots[slot_for(verb, order)];
 	driver->result = (struct driver_result){.status.asked_at = platform_now()};
 	driver->resource.epoch = order->epoch;
@@ -518,8 +524,10 @@ bool driver_kill_server(struct driver *driver)
 
 void driver_progress(const struct driver *driver, char text[DETAIL_BYTES])
 {
-	publish(driver,
-	        driver->stage == STAGE_RUNNING ? task_end(driver->slot->task).last_line : "", text);
+	if (driver->verb == VERB_REBUILD && driver->stage == STAGE_RUNNING)
+		publish(driver, task_end(driver->slot->task).last_line, text);
+	else
+		memcpy(text, driver->progress, DETAIL_BYTES);
 }
 
 /* --- records */

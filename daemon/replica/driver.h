@@ -33,7 +33,7 @@ struct driver_options {
 	/* Called from the event loop when a verb has ended. None of the verb's processes is still
 	 * running, unless it cannot be killed. */
 	void (*ended)(void *owner, const struct driver_result *result);
-	/* Called when the verb has reported progress, which restarts its timeout. */
+	/* Called for each progress= line of the verb; see driver_progress. */
 	void (*progressed)(void *owner);
 	void *owner; /* passed to the callbacks */
 };
@@ -62,8 +62,8 @@ bool driver_verb_starts_server(enum copy_verb verb, const struct copy_order *ord
 bool driver_cancel(struct driver *driver);
 /* Kills the processes that `start` left running. Returns false if there are none. */
 bool driver_kill_server(struct driver *driver);
-/* Writes the last human-readable line of the running verb, redacted, to `text`; "" if there is
- * none. */
+/* Writes how far the last verb has come, redacted, to `text`: its last progress= line, or the last
+ * human-readable line of a running `rebuild`. Writes "" if there is none. */
 void driver_progress(const struct driver *driver, char text[DETAIL_BYTES]);
 
 /* The run record DRIVER_RECORD states that the copy may be running, and how to stop it. */

@@ -378,6 +378,18 @@ bool status_copies_outage(const struct status_sources *from, uint8_t role, struc
 	return out[0] != '\0';
 }
 
+/* A move waits for the primary, too, while that prepares it. */
+static void append_checkpoint(const struct dataset *s, char out[COPIES_TEXT_BYTES])
+{
+	static const char prefix[] = "checkpoint: ";
+	const struct copy_view *primary = copies_find(&s->view, s->view.primary);
+	const char *detail = primary != nullptr ? driver_detail(s, primary) : "";
+
+	if (strncmp(detail, prefix, strlen(prefix)) == 0)
+		text_append(out, COPIES_TEXT_BYTES, "; on the primary: %s",
+		            detail + strlen(prefix));
+}
+
 void status_copies_behind(const struct status_sources *from, uint8_t role, uint8_t node,
                           struct instant now, char out[COPIES_TEXT_BYTES])
 {
@@ -390,6 +402,8 @@ void status_copies_behind(const struct status_sources *from, uint8_t role, uint8
 		append_others(&s, s.view.in_sync, "", out);
 	else if (copies_find(&s.view, node) != NULL)
 		append_copy(&s, copies_find(&s.view, node), out);
+	if (out[0] != '\0' && node != s.view.primary)
+		append_checkpoint(&s, out);
 }
 
 bool status_rebuild_has_failed(const struct status_sources *from, uint8_t role, uint8_t node,

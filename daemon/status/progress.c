@@ -8,12 +8,69 @@
 #include <string.h>
 
 #include "config/text.h"
+#include "config/value.h"
 #include "daemon/base/json.h"
 #include "daemon/status/sections.h"
 #include "daemon/status/status.h"
 #include "proto/state/peers.h"
 
 constexpr size_t SENTENCE_BYTES = 512;
+constexpr int64_t LOG_FIRST_MS = 2000;
+constexpr int64_t LOG_EVERY_MS = 10000;
+
+/* A resource that needs less than a second is not worth naming. Of several, the one that has been
+ * starting for the longest time is named. */
+struct activity_cause progress_awaited(const struct status_sources *from, uint8_t role,
+                                       uint8_t owner, struct instant now)
+{
+	const struct config *config = from->config;
+	struct activity_cause cause = {};
+	uint32_t longest = 0;
+
+	for (uint8_t i = 0;
+	     role < config->setup.role_count && i < config->roles[role].resource_count; i++) {
+		const uint8_t index = config->roles[role].resources[i];
+		struct resource_heard seen;
+		char wait[WAIT_TEXT_BYTES];
+
+		if (!config_is_critical(config, role, i) ||
+		    !status_resource_report(from, index, owner, now, &seen) ||
+		    seen.report.state != RESOURCE_STARTING || seen.report.seconds <= longest ||
+		    seen.report.seconds == UINT32_MAX)
+			continue;
+		longest = seen.report.seconds;
+		cause = (struct activity_cause){};
+		wait_text(span_ms(longest * INT64_C(1000)), wait);
+		text_append(cause.resource, sizeof cause.resource, "%s",
+		            config->resources[index].name);
+		text_append(cause.detail, sizeof cause.detail, "starting for %s%s%s", wait,
+		            seen.report.detail[0] != '\0' ? ": " : "", seen.report.detail);
+	}
+	return cause;
+}
+
+static void log_slow_start(struct instant *due, const struct status_sources *from, uint8_t r,
+                           struct instant now)
+{
+	const struct setup *setup = &from->config->setup;
+	const struct role *role = &from->member->roles[r];
+
+	if (role->claim.state != CLAIM_HOLDING || role->phase != PHASE_STARTING) {
+		*due = (struct instant){};
+		return;
+	}
+	if (due->ns == 0)
+		*due = instant_plus(now, span_ms(LOG_FIRST_MS));
+	if (instant_before(now, *due))
+		return;
+	const struct activity_cause cause = progress_awaited(from, r, setup->self, now);
+
+	if (cause.resource[0] == '\0')
+		return;
+	*due = instant_plus(now, span_ms(LOG_EVERY_MS));
+	log_write(from->log, LEVEL_INFO, "role %s waits for resource %s: %s", setup->roles[r].name,
+	          cause.resource, cause.detail);
+}
 
 static void observe_role(struct own_activity *own, const struct status_sources *from, uint8_t r,
                          struct instant now)
@@ -51,9 +108,12 @@ void progress_observe(struct activities *activities, const struct status_sources
 {
 	const struct setup *setup = &from->config->setup;
 
-	for (uint8_t r = 0; r < setup->role_count; r++)
-		if (setup_role_lists(&setup->roles[r], setup->self))
-			observe_role(&activities->roles[r], from, r, now);
+	for (uint8_t r = 0; r < setup->role_count; r++) {
+		if (!setup_role_lists(&setup->roles[r], setup->self))
+			continue;
+		observe_role(&activities->roles[r], from, r, now);
+		log_slow_start(&activities->log_at[r], from, r, now);
+	}
 }
 
 /* Observing takes time, so it is done only now and then. But a role must not pass for up after it
@@ -114,7 +174,11 @@ struct goal_progress progress_judge(const struct status_sources *from, struct go
 		if (goal->kind == GOAL_IN_SYNC && status_rebuild_has_failed(from, role, node, now))
 			facts.failed_rebuilds |= member_bit(node);
 	}
-	return goal_judge(goal, from->member, &facts, now);
+	struct goal_progress progress = goal_judge(goal, from->member, &facts, now);
+
+	if (progress.reason == REASON_STARTING)
+		progress.cause = progress_awaited(from, progress.role, progress.node, now);
+	return progress;
 }
 
 /* --- words */

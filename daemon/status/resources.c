@@ -204,11 +204,13 @@ const char *status_phase(const struct status_sources *from, const struct role_vi
 }
 
 /* Returns whether the report shows a failure. A resource that restarts after a failure has the
- * failure as its detail. */
-static bool has_failure(const struct resource_report *report)
+ * failure as its detail, but replicated data has the progress of its promotion there. */
+static bool has_failure(const struct config_resource *resource,
+                        const struct resource_report *report)
 {
 	return report->state == RESOURCE_FAILED || report->state == RESOURCE_STOPPED ||
-	       (report->state != RESOURCE_UP && report->detail[0] != '\0');
+	       (report->state != RESOURCE_UP && report->detail[0] != '\0' &&
+	        resource->type != RESOURCE_REPLICATED);
 }
 
 enum planned_work status_planned(const struct status_sources *from, const struct role_view *view,
@@ -227,8 +229,9 @@ enum planned_work status_planned(const struct status_sources *from, const struct
 
 		if (config_is_critical(from->config, view->setup_role, i) &&
 		    status_resource_report(from, role->resources[i], view->owner, now, &seen) &&
-		    (work == PLANNED_RESTART ? has_failure(&seen.report)
-		                             : seen.report.state == RESOURCE_FAILED))
+		    (work == PLANNED_RESTART
+		         ? has_failure(&from->config->resources[role->resources[i]], &seen.report)
+		         : seen.report.state == RESOURCE_FAILED))
 			return PLANNED_NONE;
 	}
 	member_view(from->member, now, &self);

@@ -10,6 +10,7 @@
 #include "daemon/base/json.h"
 #include "daemon/base/wall_clock.h"
 #include "daemon/platform/fallback.h"
+#include "daemon/status/progress.h"
 #include "daemon/status/sections.h"
 #include "daemon/status/status.h"
 #include "proto/explain/stay_view.h"
@@ -187,6 +188,21 @@ static bool is_followed_nowhere(const struct role_view *view)
 	return follows;
 }
 
+static void explain_phase(cJSON *problems, const struct status_sources *from, const char *name,
+                          const struct role_view *view)
+{
+	const char *owner = from->config->setup.members[view->owner].name;
+	const struct activity_cause cause =
+	    progress_awaited(from, view->setup_role, view->owner, from->member->now);
+
+	if (view->owner_phase == PHASE_STARTING && cause.resource[0] != '\0')
+		json_sentence(problems, "%s is not up yet: starting on %s: resource %s: %s", name,
+		              owner, cause.resource, cause.detail);
+	else
+		json_sentence(problems, "%s is not up yet: %s on %s", name,
+		              phase_word(view->owner_phase), owner);
+}
+
 /* Why a wanted role is not up, as far as this member can know: it sees owners only through the
  * heartbeats of the members it hears. */
 static void explain_role(cJSON *problems, const struct status_sources *from, const char *name,
@@ -209,9 +225,7 @@ static void explain_role(cJSON *problems, const struct status_sources *from, con
 	else if (view->owner != NO_MEMBER && constraint[0] != '\0')
 		json_sentence(problems, "%s is not up yet: %s", name, constraint);
 	else if (view->owner != NO_MEMBER)
-		json_sentence(problems, "%s is not up yet: %s on %s", name,
-		              phase_word(view->owner_phase),
-		              from->config->setup.members[view->owner].name);
+		explain_phase(problems, from, name, view);
 	else if (!quorum)
 		json_sentence(problems, "%s: owner unknown, as this member has no quorum", name);
 	else if (status_stopped_leader(from, view) != NULL)

@@ -28,6 +28,8 @@ static const struct cli_option loss_option = {
 
 /* The delay before asking again after a refusal that may be temporary. */
 enum { ASK_AGAIN_MS = 200 };
+/* The least time between two lines about a slow start. */
+constexpr int64_t SLOW_START_MS = 2000;
 
 /* What the daemon has answered to the last request. */
 enum move_answer { ANSWER_NONE, ANSWER_LATER, ANSWER_REFUSED, ANSWER_ACCEPTED, ANSWER_ALREADY };
@@ -45,6 +47,7 @@ struct move {
 	bool was_put_off;
 	char target[NAME_BYTES];
 	enum move_stage printed;
+	struct instant print_start_at; /* when the next line about a slow start is due */
 };
 
 static enum exit_code print_refusal(const struct options *options, const cJSON *answer)
@@ -92,6 +95,18 @@ static void hear_answer(void *context, const cJSON *answer)
 	}
 }
 
+static void print_slow_start(struct move *move, const struct await_result *result)
+{
+	char text[sizeof result->resource + sizeof result->detail + 2];
+
+	if (result->reason != REASON_STARTING || !text_is_set(result->resource) ||
+	    instant_before(platform_now(), move->print_start_at))
+		return;
+	move->print_start_at = instant_plus(platform_now(), span_ms(SLOW_START_MS));
+	(void)snprintf(text, sizeof text, "%s: %s", result->resource, result->detail);
+	print_phase(move, "waiting for resource ", text);
+}
+
 /* Prints the stages that have passed since the last line. */
 static void hear_progress(void *context, const struct awaited *goal)
 {
@@ -110,6 +125,7 @@ static void hear_progress(void *context, const struct awaited *goal)
 		if (text_is_set(node))
 			print_phase(move, phases[move->printed], node);
 	}
+	print_slow_start(move, &goal->result);
 }
 
 /* Returns whether the role has replicated data; only then does its plan have "writes_wait". */

@@ -55,9 +55,12 @@ static void extend_start(struct resource *resource, struct span by)
 	resource->listener->retimed(resource);
 }
 
-static void on_progressed(struct resource *resource)
+static void on_progressed(struct resource *resource, const char *text)
 {
 	const struct primary *primary = resource->kind;
+	(void)snprintf(resource->says, DETAIL_BYTES, "%s%s",
+	               primary->phase == PRIMARY_RECOVERING ? "the server has crashed: " : "",
+	               text);
 	extend_start(resource, instant_since(platform_now(), primary->began_at));
 }
 

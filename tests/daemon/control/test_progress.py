@@ -284,3 +284,21 @@ def test_a_drain_says_that_a_witness_is_one(cluster):
         result = cluster.beta.ask("drain", *words)
         assert result.returncode == REFUSED and "w1 is a witness" in result.stderr, result
     assert "unknown node w2" in cluster.beta.ask("drain", "w2").stderr
+
+
+def test_a_slow_start_names_its_resource_on_every_member_in_a_move_and_in_the_log(cluster):
+    (gate := cluster.path / "open").touch()
+    start = f"/bin/sh -c 'until test -e {gate}; do sleep 0.1; done'"
+    begin(
+        cluster, "app", f"[resource app]\ntype = script\nstart = {start}\nstop = /bin/true\n{USER}"
+    )
+    gate.unlink()
+    awaited = re.compile(r"resource app: starting for \d+ s")
+    with contextlib.ExitStack() as stack:
+        move = spawn(stack, cluster.w1, "move", "web", "beta", "--wait")
+        for member in cluster.members:
+            until(lambda m=member: awaited.search(" ".join(m.ask("status").stdout.split())), "it")
+        until(lambda: awaited.search(cluster.beta.log), "the log has it")
+        gate.touch()
+        said = move.communicate(timeout=PATIENCE)[0]
+    assert move.returncode == DONE and awaited.search(str(said))

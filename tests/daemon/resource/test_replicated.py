@@ -3,6 +3,7 @@
 
 import json
 import os
+import re
 import shlex
 import signal
 import tarfile
@@ -752,9 +753,21 @@ def test_the_secret_is_the_same_on_all_nodes_and_is_shown_nowhere(pair):
 def test_a_promotion_that_makes_progress_outlasts_the_start_timeout(pair):
     pair.write("start_timeout = 2s\n").start().seed()
     pair.fault(pair.beta, "promote", "for i in $(seq 25); do echo progress=$i; sleep 0.2; done")
-    pair.must(pair.w1, "move", "web", "beta", "--wait")
+    said = pair.must(pair.w1, "move", "web", "beta", "--wait")
     pair.in_sync(pair.beta)
     assert len(pair.calls(pair.beta, "promote")) == 1
+    for text in said, pair.beta.log:
+        assert re.search(r"for resource db: starting for \d+ s: \d+\n", text), text
+
+
+def test_the_progress_of_a_start_that_outlasts_its_verb_is_shown_and_logged(pair):
+    pair.start().seed()
+    facts = "echo state=starting; echo id=$FAILOVERD_DATA_ID; echo progress=recovery $$; exit"
+    pair.fault(pair.beta, "status", facts)
+    until(lambda: "start: recovery" in pair.w1.ask("status").stdout, "the witness shows it")
+    pair.logs(pair.beta, "resource db: start: recovery")
+    pair.mend(pair.beta, "status")
+    until(lambda: "recovery" not in pair.w1.ask("status").stdout, "it is over")
 
 
 def test_a_primary_recovers_from_one_crash_in_place_but_not_from_a_series(pair):
