@@ -16,7 +16,8 @@ from driver import Failure
 
 from . import changes, inventory, mark, programs, replica
 from .local import Received
-from .mark import CONTROL, MARK, NONE, PEERS, Mark
+from .mark import CONTROL, MARK, NONE, PEERS, UNSENT, Mark
+from .odd import Odd
 from .watch import Watch
 
 TYPE_CHECKING = False
@@ -101,6 +102,8 @@ class Term:
         self.last: "int | None" = None
         self.is_over = asyncio.Event()
         self.followers: dict[str, Follower] = {}
+        #: For each replica whose last pass has left files out: whether it lacks data, and a text.
+        self.left_out: dict[str, tuple[bool, str]] = {}
         self.tasks: set[asyncio.Task[None]] = set()
 
     def position(self) -> int:
@@ -150,6 +153,7 @@ class Agent:
         self.tunnel: "asyncio.Task[None] | None" = None
         self.tunnel_made: "tuple[str, str] | None" = None
         self.trouble: "str | None" = None
+        self.odd = Odd()  # what the last pass has left out
         self.is_diverged = False
         self.connections: set[asyncio.Task[None]] = set()
         self.watch = Watch()
@@ -229,7 +233,8 @@ class Agent:
         writer.close()
 
     async def status(self) -> "Facts":
-        detail: "str | Failure | None" = self.trouble
+        left_out = max(self.term.left_out.values(), default=(False, ""))[1] if self.term else ""
+        detail: "str | Failure | None" = self.trouble or left_out or self.odd.text() or None
         try:
             await self.open_tunnel()
         except Failure as failure:
@@ -240,6 +245,8 @@ class Agent:
             "detail": detail,
             "process": os.getpid(),
         }
+        if self.odd.lacks_data():
+            facts["ready"] = "no"
         if is_disk_full():
             facts.update(ready="no", detail=detail or "the disk of the directory is full")
         if self.watch.has_changed:
@@ -286,7 +293,8 @@ class Agent:
         programs.offer_files(term.name)
         self.watch.end()
         await self.store(term.name, term.position(), is_dirty=True)
-        self.term, self.is_diverged = term, False
+        self.term, self.is_diverged, self.odd = term, False, Odd()
+        driver.remove(UNSENT)
 
     async def demote(self) -> None:
         if term := self.term:
@@ -296,9 +304,18 @@ class Agent:
             if driver.variable("REASON") != "lease-over":
                 await self.store(term.name, term.last, is_dirty=False)
                 await term.drain()
+                if any(lacks_data for lacks_data, _ in term.left_out.values()):
+                    await self.keep_unsent(term.name, term.last)
         if self.term is term:
             await self.retire()
             self.watch.begin(self.mark)
+
+    async def keep_unsent(self, term: str, position: int) -> None:
+        """A pass from the next primary would delete the files that this copy could not send. So the
+        copy counts as diverged, and its rebuild keeps them aside and reports that."""
+        await self.store(term, position, is_dirty=True)
+        with contextlib.suppress(OSError):  # the disk may be full
+            driver.write(UNSENT, "")
 
     async def stop(self) -> None:
         """Prepares the agent for being killed."""
@@ -340,11 +357,11 @@ class Agent:
     async def make_pass(self, source: replica.Source, received: Received) -> None:
         position = await source.next_pass()
         self.check_place()
-        has_changed = await replica.fetch(source, received, self.present())
-        self.position, self.trouble = position, None
+        has_changed = await replica.fetch(source, received, odd := Odd(), self.present())
+        self.position, self.trouble, self.odd = position, None, odd
         if has_changed or self.mark.term != source.term:  # an idle copy writes nothing
             await self.store(source.term, position, is_dirty=False)
-        source.confirm(position, has_changed)
+        source.confirm(position, has_changed, odd)
 
     # --- As the primary
 
@@ -393,7 +410,7 @@ class Agent:
             term.followers[node].task.cancel()
         follower = term.followers[node] = Follower()
         try:
-            await self.lead(term, follower, reader, writer)
+            await self.lead(term, node, follower, reader, writer)
         finally:
             if term.followers[node] is follower:
                 del term.followers[node]
@@ -401,6 +418,7 @@ class Agent:
     async def lead(
         self,
         term: Term,
+        node: str,
         follower: Follower,
         reader: asyncio.StreamReader,
         writer: asyncio.StreamWriter,
@@ -412,6 +430,15 @@ class Agent:
             if (words := await replica.read_words(reader, None))[0] == "since":
                 await term.list_changes(int(*replica.operands(words, "since", 1)), writer)
                 words = await replica.read_words(reader, None)
+            if words[0] == "left":
+                lacks_data, text = replica.operands(words, "left", 2)
+                term.left_out[node] = (
+                    lacks_data == "1",
+                    " ".join(bytes.fromhex(text).decode().split()),
+                )
+                words = await replica.read_words(reader, None)
+            elif words[0] == "have":
+                term.left_out.pop(node, None)
             position, has_changed = replica.operands(words, "have", 2)
             follower.confirmed, follower.pass_s = int(position), time.monotonic() - began
             if has_changed == "1" and not term.last:  # so that earlier backups look older
@@ -428,15 +455,18 @@ def launch() -> None:
     ready, done = os.pipe()
     if os.fork() != 0:
         os.close(done)
-        if reason := os.read(ready, 1000):
-            raise Failure(os.fsdecode(reason))
+        with open(ready, errors="replace") as lines:
+            for line in lines:
+                if not line.startswith("progress="):
+                    raise Failure(line)
+                print(line, end="", flush=True)
         return
     try:
         os.setsid()
         for descriptor in range(3):
             os.dup2(os.open(os.devnull, os.O_RDWR), descriptor)
         agent = Agent()  # in the child: SO_PEERCRED reports the socket's creator
-        agent.watch.resume(agent.mark)
+        agent.watch.resume(agent.mark, lambda text: os.write(done, f"progress={text}\n".encode()))
         os.close(done)
         asyncio.run(agent.run())
     except OSError as error:

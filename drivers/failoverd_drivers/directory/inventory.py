@@ -17,7 +17,7 @@ from .mark import IGNORED, OWN, has_files
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Callable, Iterator
 
     from .mark import Mark
 
@@ -25,13 +25,14 @@ if TYPE_CHECKING:
     Inventory = tuple[int, str]
 
 FILE = f"{OWN}/inventory"
+REPORT_EVERY = 1000
 EMPTIED = "all its files were deleted while it was not the primary"
 CHANGED = "its files were changed while it was not the primary"
 
 
 def describe(directory: str, device: int) -> "Iterator[tuple[str, int, int] | tuple[str]]":
     """Yields a tuple for each entry, with only the attributes that `tar` and `cp -a` preserve."""
-    with contextlib.suppress(OSError):  # what cannot be read counts as missing
+    with contextlib.suppress(OSError, RecursionError):  # what cannot be read counts as missing
         for name in sorted(os.listdir(directory)):
             if directory == "." and name in IGNORED:
                 continue
@@ -42,14 +43,17 @@ def describe(directory: str, device: int) -> "Iterator[tuple[str, int, int] | tu
                 yield from describe(path, device)
 
 
-def take() -> "Inventory":
-    """Returns the number of entries and their digest. Blocks while it reads all directories."""
+def take(report: "Callable[[int], object]" = bool) -> "Inventory":
+    """Returns the number of entries and their digest. Blocks while it reads all directories, and
+    calls `report` now and then with the number so far."""
     import hashlib
 
     digest, count = hashlib.sha256(), 0
     for entry in describe(".", os.stat(".").st_dev):
         count += 1
         digest.update(ascii(entry).encode())
+        if count % REPORT_EVERY == 0:
+            report(count)
     return count, digest.hexdigest()
 
 

@@ -9,6 +9,8 @@ OWN = ".failoverd"
 MARK, CONTROL, PEERS, TEMPORARY = (f"{OWN}/{name}" for name in ("mark", "control", "peers", "tmp"))
 #: Holds the files that were written on a replica; see local.py.
 WRITTEN_HERE = f"{OWN}/aside/written-here"
+#: Exists if the copy was demoted with files that a replica could not receive.
+UNSENT = f"{OWN}/unsent"
 #: The names at the top of the directory that are not copied.
 IGNORED = (OWN, "lost+found")
 #: Stands in for the id while a copy is incomplete, and for the term if there is none.

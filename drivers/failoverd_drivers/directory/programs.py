@@ -5,7 +5,6 @@ import asyncio
 import contextlib
 import errno
 import os
-import re
 import shutil
 import signal
 import socket
@@ -16,6 +15,7 @@ import driver
 from driver import Failure
 
 from .mark import OWN, PEERS, TEMPORARY
+from .odd import HARMLESS, NOT_REGULAR, Odd, unescaped
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -30,7 +30,10 @@ STALLED_S = 60
 PROXY_BYTES = 256
 #: A shell check that the parent still lives: setpriv's death signal misses an earlier death.
 UNLESS_ORPHANED = 'test "$PPID" = "$0" && exec "$@"'
-VANISHED = 24  # rsync's exit code for files that vanished; the next pass catches up
+#: rsync's exit codes for errors about single files, and for files that have vanished.
+PARTIAL, VANISHED = 23, 24
+#: A pass with more errors than this has failed as a whole.
+MAX_ERRORS = 100_000
 
 #: The process IDs of the rsync servers that `send_files` is running.
 senders: set[int] = set()
@@ -244,7 +247,6 @@ def pass_options(replaced: str, suffix: str, is_thorough: bool) -> "Iterator[str
         f"--temp-dir={TEMPORARY}",
         "--modify-window=-1",  # or a second change in the same second is never copied
         f"--timeout={STALLED_S}",
-        "--info=nonreg0",
         "--out-format=%i %n",
         "-8",
         "--backup",
@@ -255,32 +257,95 @@ def pass_options(replaced: str, suffix: str, is_thorough: bool) -> "Iterator[str
         yield "--checksum"
 
 
-async def changed_names(output: asyncio.StreamReader) -> set[str]:
-    """Returns the names in rsync's list of changes, in which unprintable bytes are escaped."""
-    changed = set()
-    async for line in output:
-        name = re.sub(rb"\\#([0-3][0-7]{2})", lambda code: bytes([int(code[1], 8)]), line[12:-1])
-        changed.add(os.fsdecode(name).rstrip("/"))
-    return changed
+class Outcome:
+    """What one run of rsync has printed."""
 
+    def __init__(self) -> None:
+        self.changed: set[str] = set()
+        self.deleted: list[str] = []
+        self.errors: list[str] = []
+        self.has_skipped_deletions = False
 
-async def first_error(output: asyncio.StreamReader) -> str:
-    """Returns rsync's first error, skipping the warnings about files that have vanished."""
-    while (line := await output.readline()).startswith((b"file has van", b"directory has van")):
-        pass
-    while await output.read(4096):
-        pass
-    return line.decode(errors="replace").strip()
+    async def read_changes(self, output: asyncio.StreamReader, odd: Odd) -> None:
+        async for raw in output:
+            line = unescaped(raw[:-1])
+            if line.startswith(NOT_REGULAR):
+                odd.add_special(line[len(NOT_REGULAR) : -1])
+            elif line.startswith("IO error encountered"):
+                self.has_skipped_deletions = True
+            elif not line.startswith("cannot delete"):
+                self.changed.add(name := line[12:].rstrip("/"))
+                self.deleted += [name] * line.startswith("*deleting")
+
+    async def read_errors(self, output: asyncio.StreamReader) -> None:
+        async for raw in output:
+            if len(self.errors) <= MAX_ERRORS:
+                self.errors.append(unescaped(raw.rstrip()))
 
 
 def sync_directories(names: set[str]) -> None:
     for path in {os.path.dirname(name) or "." for name in names}:
-        with contextlib.suppress(FileNotFoundError, NotADirectoryError):
+        with contextlib.suppress(FileNotFoundError, NotADirectoryError, PermissionError):
             driver.sync(path)
+
+
+async def run_rsync(
+    source: "Source", options: list[str], odd: Odd, only: "set[str] | None" = None
+) -> Outcome:
+    """Runs rsync, and adds the files that it has left out to `odd`."""
+    outcome = Outcome()
+    with contextlib.ExitStack() as stack:
+        command, descriptors = tunnel(stack, client_settings(source.path))
+        shell = f"--rsh=/bin/sh -c 'exec {' '.join(command)}'"  # drops rsync's arguments
+        names, scope = DEVNULL, ["--recursive", "--delete-delay"]
+        if only is not None:  # without "./", a name that begins with "#" would be a comment
+            names = memory_file(stack, "".join(f"./{name}\0" for name in only))
+            scope = ["--files-from=-", "--from0", "--ignore-missing-args"]
+        async with running(
+            [find("rsync"), shell, *options, *scope, f"{source.node}::{source.term}/", "."],
+            descriptors,
+            stdin=names,
+            stdout=PIPE,
+            stderr=PIPE,
+        ) as child:
+            assert child.stdout and child.stderr
+            *_, code = await asyncio.gather(
+                outcome.read_changes(child.stdout, odd),
+                outcome.read_errors(child.stderr),
+                child.wait(),
+            )
+    # rsync syncs files, but not their names.
+    await asyncio.to_thread(sync_directories, outcome.changed)
+    try:
+        if code == PARTIAL and len(outcome.errors) <= MAX_ERRORS:
+            odd.read_errors(outcome.errors)
+        elif code not in (0, VANISHED):
+            causes = (line for line in outcome.errors if not HARMLESS.match(line))
+            raise Failure(next(causes, "".join(outcome.errors[-1:])) or f"rsync exited with {code}")
+    except Failure as failure:
+        raise Failure(f"cannot copy from {source.node}: {failure}") from None
+    return outcome
+
+
+def delete(names: list[str], replaced: str, suffix: str, odd: Odd) -> None:
+    """Deletes as rsync does. The contents of a directory come before it in `names`."""
+    for name in names:
+        try:
+            if os.path.isdir(name) and not os.path.islink(name):
+                os.rmdir(name)
+            else:
+                os.makedirs(os.path.dirname(target := f"{replaced}/{name}{suffix}"), exist_ok=True)
+                os.rename(name, target)
+        except FileNotFoundError:
+            continue
+        except OSError as error:
+            odd.add_undeletable(name, str(error.strerror))
+    sync_directories(set(names))
 
 
 async def fetch_files(
     source: "Source",
+    odd: Odd,
     replaced: str,
     suffix: str = "",
     is_thorough: bool = False,
@@ -290,32 +355,17 @@ async def fetch_files(
 
     Files that the pass replaces or deletes go to the directory `replaced`. A pass can be limited
     to the files in `only`.
+
+    rsync deletes nothing if it cannot read some directory, and with --ignore-errors it takes that
+    directory for empty. So it then only lists the deletions, and those elsewhere are done here.
     """
-    node, term = source.node, source.term
     await asyncio.to_thread(shutil.rmtree, TEMPORARY, ignore_errors=True)
     os.makedirs(TEMPORARY, exist_ok=True)
-    with contextlib.ExitStack() as stack:
-        command, descriptors = tunnel(stack, client_settings(source.path))
-        shell = f"--rsh=/bin/sh -c 'exec {' '.join(command)}'"  # drops rsync's arguments
-        options = [*pass_options(replaced, suffix, is_thorough)]
-        names = DEVNULL
-        if only is None:
-            options += "--recursive", "--delete-delay"
-        else:  # without "./", a name that begins with "#" would be a comment
-            names = memory_file(stack, "".join(f"./{name}\0" for name in only))
-            options += "--files-from=-", "--from0", "--ignore-missing-args"
-        async with running(
-            [find("rsync"), shell, *options, f"{node}::{term}/", "."],
-            descriptors,
-            stdin=names,
-            stdout=PIPE,
-            stderr=PIPE,
-        ) as child:
-            assert child.stdout and child.stderr
-            changed, error, code = await asyncio.gather(
-                changed_names(child.stdout), first_error(child.stderr), child.wait()
-            )
-    await asyncio.to_thread(sync_directories, changed)  # rsync syncs files, but not their names
-    if code not in (0, VANISHED):
-        raise Failure(f"cannot copy from {node}: {error or f'rsync exited with {code}'}")
-    return changed
+    outcome = await run_rsync(source, [*pass_options(replaced, suffix, is_thorough)], odd, only)
+    if not outcome.has_skipped_deletions:
+        return outcome.changed
+    options = [each for each in pass_options(replaced, suffix, False) if each != "--checksum"]
+    listed = await run_rsync(source, [*options, "--dry-run", "--ignore-errors"], odd)
+    names = [name for name in listed.deleted if odd.allows_deleting(name)]
+    await asyncio.to_thread(delete, names, replaced, suffix, odd)
+    return outcome.changed | set(names)

@@ -7,11 +7,13 @@ hello NODE ID
 since POSITION
                     change NAME SIZE TIME                           for each file; see changes.py
                     change end 0 0
+left LACKS_DATA TEXT                                                only after odd files; see odd.py
 have POSITION CHANGED
                     pass ...
 
-A primary of 0.10.0 sends no "+", and is not asked for changes. A replica of 0.10.0 reads the "+" as
-part of the number. NAME is hexadecimal; "-" in its place only shows that the primary is alive.
+A primary of 0.10.0 sends no "+", and gets neither `since` nor `left`. A replica of 0.10.0 reads the
+"+" as part of the number. NAME and TEXT are hexadecimal; "-" in place of NAME only shows that the
+primary is alive.
 """
 
 import asyncio
@@ -24,7 +26,8 @@ from driver import Failure
 from seal import Seal
 
 from . import programs
-from .mark import NONE, OWN, TEMPORARY, Mark, has_files
+from .mark import NONE, OWN, TEMPORARY, UNSENT, Mark, has_files
+from .odd import Odd
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -116,7 +119,9 @@ class Source:
                 changes.append((os.fsdecode(bytes.fromhex(words[0])), int(words[1]), int(words[2])))
         return changes
 
-    def confirm(self, position: int, has_changed: bool) -> None:
+    def confirm(self, position: int, has_changed: bool, odd: Odd) -> None:
+        if odd.files and self.lists_changes:
+            self.writer.write(f"left {odd.lacks_data():d} {odd.text().encode().hex()}\n".encode())
         self.writer.write(f"have {position} {has_changed:d}\n".encode())
 
 
@@ -140,11 +145,17 @@ async def source_at(node: str, data_id: str) -> "AsyncIterator[Source]":
 
 
 async def receive(
-    source: Source, received: "Received", is_thorough: bool, only: "set[str] | None" = None
+    source: Source,
+    received: "Received",
+    odd: Odd,
+    is_thorough: bool,
+    only: "set[str] | None" = None,
 ) -> bool:
     """Runs rsync once. Returns whether it changed anything."""
     try:
-        changed = await programs.fetch_files(source, REPLACED, is_thorough=is_thorough, only=only)
+        changed = await programs.fetch_files(
+            source, odd, REPLACED, is_thorough=is_thorough, only=only
+        )
     except Failure:
         await asyncio.to_thread(received.save_others, REPLACED)
         raise
@@ -154,14 +165,15 @@ async def receive(
     return bool(changed)
 
 
-async def fetch(source: Source, received: "Received", present: Mark) -> bool:
+async def fetch(source: Source, received: "Received", odd: Odd, present: Mark) -> bool:
     """Runs an ordinary pass on a copy with this mark. Returns whether the mark has to be stored."""
     changes = await source.changes_since(present.position)
     doubted = await asyncio.to_thread(received.find_doubted, changes)
     if doubted:
-        await receive(source, received, is_thorough=True, only=doubted)
-    has_changed = await receive(source, received, not source.knows_changes_since(present))
+        await receive(source, received, odd, is_thorough=True, only=doubted)
+    has_changed = await receive(source, received, odd, not source.knows_changes_since(present))
     await asyncio.to_thread(received.add, doubted)
+    received.doubted |= doubted & set(odd.files)  # the primary lists a change only once
     # If all files vanished at once, keep them aside: that is more likely an accident than intended.
     if has_changed and not has_files() and os.path.isdir(REPLACED) and os.listdir(REPLACED):
         os.renames(REPLACED, aside.name(OWN, is_foreign=False) + aside.DELETED)
@@ -181,12 +193,14 @@ async def rebuild(
             partial = Mark(NONE, former.term, former.position + 1)
         else:
             name = aside.name_for(OWN, former.id if former else None)
+            if os.path.exists(UNSENT):  # `clear` must not delete these files
+                name = name.removesuffix(aside.TAKEOVER)
             partial = Mark(NONE, os.path.basename(name))
         # Write the report first, because a later attempt no longer knows the former id.
         if (
             former
             and former.id != NONE
-            and aside.is_unexpected(former.id)
+            and (aside.is_unexpected(former.id) or os.path.exists(UNSENT))
             and not aside.is_reported(OWN)
         ):
             aside.report(OWN, partial.term)
@@ -198,7 +212,7 @@ async def rebuild(
         # Compare checksums: after a power cut, a file's size and time do not vouch for its
         # contents.
         await programs.fetch_files(
-            source, place, suffix if partial.position else "", is_thorough=True
+            source, Odd(), place, suffix if partial.position else "", is_thorough=True
         )
         if os.listdir(place):
             driver.say(f"what the copy has replaced is kept in {place}")
@@ -206,4 +220,5 @@ async def rebuild(
             os.rmdir(place)
             if aside.report_cause(OWN) == partial.term:
                 aside.withdraw_report(OWN)
+        driver.remove(UNSENT)
         Mark(data_id, source.term, position).create()

@@ -9,6 +9,8 @@ from . import inventory, replica
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
+    from collections.abc import Callable
+
     from .inventory import Inventory
     from .mark import Mark
 
@@ -24,10 +26,13 @@ class Watch:
         self.is_listed: asyncio.Event  # `begin` creates it, because Python 3.9 binds it to a loop
         self.has_changed = self.has_refused = False
 
-    def resume(self, mark: "Mark") -> None:
+    def resume(self, mark: "Mark", report: "Callable[[str], object]") -> None:
         """Compares the files with the inventory of an earlier agent. Blocks."""
         self.expected = inventory.read(mark)
-        self.has_changed = bool(self.expected) and inventory.take() != self.expected
+        if expected := self.expected:
+            self.has_changed = expected != inventory.take(
+                lambda count: report(f"comparing the files: {count} of {expected[0]}")
+            )
 
     def begin(self, mark: "Mark") -> None:
         """Starts to watch a copy with this mark, unless it is watched already."""

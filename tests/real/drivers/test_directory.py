@@ -549,10 +549,9 @@ def test_a_primary_with_a_full_disk_is_not_ready(make):
 
 def test_a_rebuild_that_takes_two_attempts_and_keeps_nothing_reports_nothing(make):
     alpha, beta = pair(make, interval=NEVER)
-    alpha.put(secret="2")
-    (alpha.data / "secret").chmod(0)
-    beta.refuses("rebuild", "Permission denied", PRIMARY="alpha")
-    (alpha.data / "secret").chmod(0o600)
+    wrap_rsync(beta, "exit 12")
+    beta.refuses("rebuild", "rsync exited with 12", PRIMARY="alpha")
+    (beta.top / "rsync").unlink()
     assert "kept" not in beta.run("rebuild", PRIMARY="alpha") and beta.aside() == []
 
 
@@ -582,11 +581,9 @@ def test_a_move_gives_up_a_replica_that_is_stuck(make):
 
 def test_a_vanished_file_is_not_quoted_as_the_cause_of_a_failure(make):
     alpha, beta = make("alpha"), make("beta")
-    wrap_rsync(beta, 'echo "file has vanished: other" >&2; exec $rsync "$@"')
-    alpha.put(private="1")
-    (alpha.data / "private").chmod(0)
+    wrap_rsync(beta, 'echo "file has vanished: other" >&2; exec $rsync --odd "$@"')
     alpha.seed()
-    beta.refuses("rebuild", "Permission denied", PRIMARY="alpha")
+    beta.refuses("rebuild", "unknown option", PRIMARY="alpha")
 
 
 def test_a_file_system_below_the_directory_is_reported(make):
