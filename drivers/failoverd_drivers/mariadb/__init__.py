@@ -7,7 +7,11 @@
     listening  where the server can be reached
     guard      the library with which the server refuses what would lose commits
     commits    releases commits whose acknowledgement was lost
+    recovery   how far a start has come
+    writes     ends the writes that hold up a move
     tables     the users' tables
+    keys       the tables without a usable key
+    drift      differences from the primary
     tls        how a node authenticates the other
     access     the accounts, and connections to the other node
     gtid       positions, and whether one history contains another

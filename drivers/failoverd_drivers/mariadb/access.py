@@ -48,12 +48,18 @@ def end_sessions(server: Server, ids: list[str]) -> None:
                 raise
 
 
-def end_clients(server: Server) -> None:
-    """Closes all client sessions. Do not call this while a commit is waiting: in a server that
+def end_clients(server: Server, spared_states: tuple[str, ...] = ()) -> None:
+    """Closes the client sessions. Do not call this while a commit is waiting: in a server that
     lacks the library of guard.py, that would acknowledge the other commits in its group."""
     spared = (USER, LOCAL_USER, "system user", "event_scheduler")
     sessions = server.sql.rows("SHOW PROCESSLIST")
-    end_sessions(server, [each["Id"] for each in sessions if each["User"] not in spared])
+    # While the SQL thread runs a trigger, it shows as the user who has defined that.
+    clients = [
+        each
+        for each in sessions
+        if each["User"] not in spared and not each["Command"].startswith("Slave_")
+    ]
+    end_sessions(server, [each["Id"] for each in clients if each["State"] not in spared_states])
 
 
 def show(server: Server, what: str) -> list[list[str]]:

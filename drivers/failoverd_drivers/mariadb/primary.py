@@ -10,8 +10,13 @@ from failoverd_drivers.mariadb.server import ANSWER, Server, until
 # The other modules are imported where they are needed: a demotion must not wait for imports.
 
 FORCED = "lease-over"
-#: Seconds that a demotion waits for running writes, and then for the replica.
+#: Only for these reasons does a demotion wait for long writes. After a fault the clients are not
+#: served, and the next primary must not wait.
+PLANNED = ("move", "failback", "stop", "shutdown", "restart", "reload", "constraint", "command")
+#: Seconds that a demotion after a fault waits for running writes, and any waits for the replica.
 LAST_WRITES = 1
+#: Seconds for which a move waits for a replica that applies nothing.
+APPLY_STALL = 2
 
 
 def wait_for(server: Server) -> None:
@@ -86,18 +91,21 @@ def promote(server: Server) -> None:
 
 
 def checkpoint(server: Server) -> None:
-    """Waits for the replica to apply its backlog before a move, while clients can still write."""
-    from failoverd_drivers.mariadb import access, relay
+    """Does the slow part of a move while clients can still write: waits for long writes to end, and
+    then for the replica to apply its backlog."""
+    from failoverd_drivers.mariadb import access, gtid, relay, writes
 
+    writes.await_long(server)
     if not (node := driver.read(server.own(layout.WAITING))):
         return
-    written, mark = server.sql.value("@@gtid_binlog_pos"), None
+    written = server.sql.value("@@gtid_binlog_pos")
     try:
         replica = access.peer(server, node, ANSWER)
-        while replica.value(f"MASTER_GTID_WAIT('{written}', {LAST_WRITES})") != "0":
-            if mark == (mark := relay.work_done(replica)):
-                return  # the promotion closes the sessions that block the replica
-            driver.progress(mark)
+        # The promotion closes the sessions that block the replica, so a stall ends the wait.
+        relay.watch(replica, "the replica applies", gtid.parse(written)).until(
+            lambda: replica.value(f"MASTER_GTID_WAIT('{written}', {relay.STEP})") == "0",
+            APPLY_STALL,
+        )
     except Failure as failure:
         driver.say(failure)
 
@@ -107,14 +115,17 @@ def end_writes(server: Server) -> None:
 
     Semi-synchronous replication stays on, in case an account writes in spite of read_only.
     """
-    from failoverd_drivers.mariadb import access, donor, gtid, relay, status
+    from failoverd_drivers.mariadb import access, donor, gtid, relay, status, writes
 
     donor.end(server)
     was_primary = server.may_be_writable()
     server.sql.run("SET GLOBAL tx_read_only = 1, GLOBAL event_scheduler = OFF", seconds=LAST_WRITES)
-    server.sql.run("SET GLOBAL read_only = 1", seconds=LAST_WRITES)
-    if not until(lambda: not server.waiting_commits(), LAST_WRITES):
-        raise Failure("commits still wait for the replica")
+    if driver.variable("REASON") in PLANNED:
+        writes.refuse(server)
+    else:
+        server.sql.run("SET GLOBAL read_only = 1", seconds=LAST_WRITES)
+        if not until(lambda: not server.waiting_commits(), LAST_WRITES):
+            raise Failure("commits still wait for the replica")
     if not was_primary:
         relay.stop_receiving(server)
         return

@@ -13,6 +13,7 @@ import driver
 from driver import Failure
 from failoverd_drivers.mariadb import access, binlog, gtid, layout, retention, xa
 from failoverd_drivers.mariadb.client import literal
+from failoverd_drivers.waiting import Progress
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -136,17 +137,41 @@ def resume(server: "Server", is_promotion: bool) -> list[gtid.Gtid]:
     return list({each.gtid[0]: each.gtid for each in batch}.values())
 
 
-def work_done(sql: "Connection") -> str:
-    """A value that changes while the server is applying, even within a large transaction."""
+def rows_changed(sql: "Connection") -> int:
     rows = sql.counters("Handler_")
-    changed = sum(int(rows[name]) for name in ("write", "update", "delete"))
-    return f"{changed}-{sql.counters('Innodb_data_written')['']}"
+    return sum(int(rows[name]) for name in ("write", "update", "delete"))
+
+
+def work_done(sql: "Connection") -> tuple[object, ...]:
+    """A value that changes while the server is applying, even within a large transaction. Rows that
+    are read count only while the SQL thread searches for one, because clients read too."""
+    is_searching = "::find_row" in sql.row("SHOW SLAVE STATUS").get("Slave_SQL_Running_State", "")
+    if is_searching and sql.counters("Innodb_row_lock_current_waits")[""] == "0":
+        return rows_changed(sql), sql.counters("Rows_read")
+    return rows_changed(sql), sql.counters("Innodb_data_written")
+
+
+def watch(sql: "Connection", action: str, target: list[gtid.Gtid]) -> Progress:
+    """Reports how many of the transactions up to `target` a replica has applied from now on."""
+
+    def left() -> int:
+        applied = ",".join(sql.variables("gtid_slave_pos", "gtid_binlog_pos").values())
+        return gtid.position(applied, gtid.join(target)) - gtid.position(applied)
+
+    total, before = left(), rows_changed(sql)
+    return Progress(
+        lambda: work_done(sql),
+        lambda: (
+            f"{action}: {total - left()} of {total} transactions, "
+            f"{rows_changed(sql) - before} rows changed"
+        ),
+    )
 
 
 def await_applied(server: "Server", target: list[gtid.Gtid], is_promotion: bool) -> None:
     """Returns early if an operator stops the SQL thread or deletes its logs. A promotion does not
     wait for readers, whose locks may hold the SQL thread up forever."""
-    mark, began_at = "", time.monotonic()
+    progress, began_at = watch(server.sql, "applying the relay log", target), time.monotonic()
     while True:
         state = server.sql.row("SHOW SLAVE STATUS")
         applied = Applied(server)
@@ -162,8 +187,7 @@ def await_applied(server: "Server", target: list[gtid.Gtid], is_promotion: bool)
             return
         if state["Slave_IO_Running"] != "No":
             return
-        if is_promotion and mark != (mark := work_done(server.sql)):
-            driver.progress(mark)
+        progress.stalled_for()
         if is_promotion and time.monotonic() > began_at + BLOCKED:
             access.end_clients(server)
 

@@ -9,21 +9,19 @@ import driver
 import unit
 from driver import Failure, param
 from failoverd_drivers.mariadb import layout
+from failoverd_drivers.waiting import FOREVER, Progress
+from failoverd_drivers.waiting import until as until
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     import signal as signal
-    from collections.abc import Callable, Mapping
-    from typing import TypeVar
+    from collections.abc import Mapping
 
     from failoverd_drivers.mariadb.client import Connection
-
-    Result = TypeVar("Result")
 else:
     import _signal as signal  # `signal` takes 5 ms to import
 
 ANSWER = 5  # seconds
-FOREVER = float("inf")
 LOG_BYTES = 10 << 20
 NAMES = ("mariadbd\n", "mysqld\n")
 #: The client error for a socket on which no server is listening.
@@ -37,14 +35,6 @@ RIGHTS = (
 )
 #: This ending of a password satisfies the plugins that check passwords.
 MIXED = "aA1-"
-
-
-def until(condition: "Callable[[], Result]", seconds: float = FOREVER) -> "Result":
-    """The first true result, or the last. Polls quickly at first, and then more slowly."""
-    begin = time.monotonic()
-    while not (result := condition()) and (waited := time.monotonic() - begin) < seconds:
-        time.sleep(min(0.002 + waited / 60, 0.1))
-    return result
 
 
 def send(pid: int, number: int) -> None:
@@ -268,7 +258,12 @@ class Server(layout.Layout):
         os.close(log)
         driver.write(self.own(layout.PROCESS), identity(pid))
 
+        from failoverd_drivers.mariadb import recovery
+
+        progress = Progress(lambda: recovery.describe(pid))
+
         def is_up() -> bool:
+            progress.stalled_for()
             try:
                 return self.is_open()
             except Failure:

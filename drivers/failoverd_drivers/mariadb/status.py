@@ -18,7 +18,9 @@ AWAITS_ACK = "Waiting for semi-sync ACK from slave"
 AWAITS_SPACE = "Waiting for someone to free space"
 STOPPED_BY_HAND = "its replication was stopped by hand: run START SLAVE"
 # Seconds.
-PEER_ANSWER, APPLY_LAG = 1, 30
+PEER_ANSWER, APPLY_LAG = 1, 10
+#: Relay logs of this size are a backlog, however recent they are.
+BACKLOG_BYTES = 128 << 20
 SAFE = {**layout.SEMI_SYNC, **layout.DURABLE}
 VARIABLES = ("read_only", "tx_read_only", "server_id", "gtid_binlog_pos", "gtid_slave_pos", *SAFE)
 
@@ -128,14 +130,18 @@ def followed(server: "Server", state: dict[str, str]) -> "str | None":
     return node if is_acknowledging else None
 
 
-def hindrance(state: dict[str, str]) -> "str | None":
+def hindrance(state: dict[str, str], unapplied: int) -> "str | None":
     """A warning about a replica that follows the primary, if any applies."""
     if state["Slave_IO_Running"] != "Yes":
         return state["Last_IO_Error"].rpartition("message: ")[2] or None
     if state["Slave_SQL_Running"] != "Yes":
         return "its SQL thread is stopped, which delays a takeover: run START SLAVE"
-    if int(state["Seconds_Behind_Master"] or 0) > APPLY_LAG:
-        return f"its SQL thread is {state['Seconds_Behind_Master']} s late, which delays a takeover"
+    seconds, size = int(state["Seconds_Behind_Master"] or 0), int(state["Relay_Log_Space"])
+    if unapplied > 0 and (seconds > APPLY_LAG or size > BACKLOG_BYTES):
+        return (
+            f"it has {unapplied} transaction{'s' * (unapplied > 1)} to apply, which delays a "
+            f"takeover: {size >> 20} MB, {seconds} s late"
+        )
     return None
 
 
@@ -165,7 +171,8 @@ def of_replica(server: "Server") -> "Facts":
         return {**facts, "detail": problem}
     if serving.is_stopped_by_hand(state):
         return health.with_causes({**facts, "follows": node}, STOPPED_BY_HAND)
-    return {**facts, "follows": node, "detail": hindrance(state)}
+    unapplied = gtid.position(replicated, received) - gtid.position(replicated)
+    return {**facts, "follows": node, "detail": hindrance(state, unapplied)}
 
 
 def keep_up(server: "Server", facts: "Facts") -> "Facts":
@@ -220,7 +227,9 @@ def of_running(server: "Server", pid: int) -> "Facts":
     if not server.is_open():
         if server.may_be_writable():
             raise Failure("the server does not answer on its socket")
-        return {"state": "starting"}
+        from failoverd_drivers.mariadb import recovery
+
+        return {"state": "starting", "progress": recovery.describe(pid)}
     facts = of_primary(server) if serving.is_primary(server) else of_replica(server)
     disk = check_disk(server, facts)
     kept_up, found = keep_up(server, facts), warnings(server, facts)

@@ -9,7 +9,18 @@ import os
 
 import driver
 from driver import Failure
-from failoverd_drivers.mariadb import access, donor, gtid, guard, layout, listening, relay, tables
+from failoverd_drivers.mariadb import (
+    access,
+    donor,
+    drift,
+    gtid,
+    guard,
+    keys,
+    layout,
+    listening,
+    relay,
+    tables,
+)
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -19,17 +30,14 @@ if TYPE_CHECKING:
 
 #: Seconds between checks, between comparisons with the primary, and for the primary's answer.
 PERIOD, COMPARE_EVERY, ANSWER = 5, 30, 0.25
+#: Seconds between comparisons of the settings: as a rule, and while they differ.
+DRIFT_EVERY, DRIFTED_EVERY = 60, 10
 #: Seconds for which a lock may hold up writes without a warning.
 LOCK_WAIT = 3
 #: With less room than this, a disk counts as full.
 SPARE_BYTES = 16 << 20
 #: The driver sets these at each start. status.py checks the settings that affect durability.
 EXPECTED = {"binlog_format": "ROW", "gtid_strict_mode": "ON"}
-#: If one of these settings differs between the nodes, clients notice a move.
-ALIKE = (
-    "lower_case_table_names sql_mode character_set_server collation_server time_zone tx_isolation"
-    " max_allowed_packet max_connections innodb_strict_mode"
-).split()
 
 
 def copy_warnings(server: "Server") -> "Iterator[str]":
@@ -79,24 +87,17 @@ def setting_warnings(server: "Server", is_primary: bool) -> "Iterator[str]":
             yield f"a move does not take another source along: STOP and RESET SLAVE '{name}' ALL"
 
 
-def differences(server: "Server", node: str) -> list[str]:
-    """Compares the history and settings with the primary's, if the primary answers."""
+def history_warnings(server: "Server", node: str) -> list[str]:
+    """Compares the history with the primary's, if the primary answers."""
     history = server.sql.value("@@gtid_binlog_state")
     try:
-        theirs = access.peer(server, node, ANSWER).variables("version", "gtid_binlog_state", *ALIKE)
+        theirs = access.peer(server, node, ANSWER).value("@@gtid_binlog_state")
     except Failure:
         return []
-    if not gtid.includes(theirs["gtid_binlog_state"], history):
-        relay.stop_receiving(server)  # the next `follow` decides whether it has diverged
-        return ["the primary has forgotten transactions, as after RESET MASTER"]
-    own = server.sql.variables("version", *ALIKE)
-    releases = [[int(part) for part in each["version"].split(".")[:2]] for each in (own, theirs)]
-    found = ["its MariaDB is older than the primary's: upgrade it"] * (releases[0] < releases[1])
-    return found + [
-        f"{name} differs from the primary: set it to '{theirs[name]}'"
-        for name in ALIKE
-        if own[name] != theirs[name]
-    ]
+    if gtid.includes(theirs, history):
+        return []
+    relay.stop_receiving(server)  # the next `follow` decides whether it has diverged
+    return ["the primary has forgotten transactions, as after RESET MASTER"]
 
 
 class Upkeep:
@@ -107,7 +108,9 @@ class Upkeep:
         self.found: list[str] = []
         #: Why a planned move to this replica could lose data.
         self.obstacles: list[str] = []
-        self.differences: list[str] = []
+        self.history: list[str] = []
+        self.drift: "str | None" = None
+        self.keys: "keys.Search | None" = None
         self.tables: dict[str, tuple[int, "str | None"]] = {}
 
     def table_warnings(self, server: "Server") -> list[str]:
@@ -122,9 +125,20 @@ class Upkeep:
                 continue
         return [f"{table}, {tables.ADVICE}" for _, table in self.tables.values() if table][:1]
 
+    def compare(self, server: "Server", node: str) -> None:
+        if server.is_due("compare", COMPARE_EVERY if not self.history else 0):
+            self.history = history_warnings(server, node)
+        task, seconds = ("drifted", DRIFTED_EVERY) if self.drift else ("drift", DRIFT_EVERY)
+        if server.is_due(task, seconds):
+            try:
+                self.drift = drift.warning(server.sql, access.peer(server, node, ANSWER))
+            except Failure:  # the primary is busy or gone, and the last result stands
+                pass
+
     def run(self, server: "Server", is_primary: bool, follows: str) -> list[str]:
-        if follows and server.is_due("compare", COMPARE_EVERY if not self.differences else 0):
-            self.differences = differences(server, follows)
+        if follows:
+            self.compare(server, follows)
+        self.keys = self.keys or keys.Search(server)
         guard.finish_upgrade(server, ANSWER)
         losses = self.table_warnings(server)
         self.obstacles = losses if guard.is_strict(server) and not is_primary else []
@@ -134,9 +148,11 @@ class Upkeep:
             *setting_warnings(server, is_primary),
             *session_warnings(server, is_primary),
             *(copy_warnings(server) if is_primary else []),
-            *self.differences,
+            *self.history,
             *filter(None, [listening.warning(server, bound)]),
             *guard.warnings(server),
+            *filter(None, [self.drift]),
+            *self.keys.warnings({path: each[0] for path, each in self.tables.items()}),
         ]
 
 

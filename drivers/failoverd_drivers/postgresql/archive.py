@@ -184,7 +184,8 @@ def skip_taken_timelines(server: "Server") -> None:
     timeline = max(timelines.histories(server), default=1) + 1
     while fetch.is_archived(server, os.path.basename(timelines.history_name(timeline))):
         driver.write(server.file(timelines.history_name(timeline)), timelines.PLACEHOLDER)
-        driver.progress(timeline := timeline + 1)
+        driver.progress(f"skipping timeline {timeline}, which the archive has")
+        timeline += 1
 
 
 def can_continue(server: "Server", position: int) -> bool:

@@ -8,6 +8,7 @@ import time
 
 import driver
 from driver import Failure
+from failoverd_drivers import comparison
 from failoverd_drivers.postgresql import access, consumers, layout, logical, shim, unlogged
 from failoverd_drivers.postgresql.server import AT_LEAST, Progress, literal
 
@@ -19,18 +20,67 @@ if TYPE_CHECKING:
 
     Description = dict[str, dict[str, str]]
 
-KINDS = "server", "setting", "filed", "rule", "mapping", "slot", "consumer", "loss"
+KINDS = "server", "setting", "filed", "rule", "mapping", "slot", "consumer", "loss", "all"
 #: Commands that let archive_mode be on before there is an archive.
 PLACEHOLDERS = ":", "cd .", "exit 0", "true", "/bin/true", "/usr/bin/true"
 #: The seconds within which a replica compares itself with a new description; see upkeep.py.
 NEWS = 8
 #: Limits that may be higher on a replica than on its primary.
 LIMITS = (*AT_LEAST, "max_replication_slots")
-#: The settings to compare. Performance settings are left out, because the hardware may differ.
+#: A replica that differs in one of these settings is not ready. Any other causes a warning.
 COMPARED = (
     *LIMITS,
     *"archive_mode shared_preload_libraries ssl track_commit_timestamp wal_level".split(),
 )
+#: The settings that differ by node, or that the driver changes with the state of the copy, and
+#: those that are compared in another way.
+OWN = {
+    *COMPARED,
+    "synchronous_commit",
+    *layout.REQUIRED,
+    *layout.PINNED,
+    *layout.TARGETS,
+    *logical.SYNCHRONIZE,
+    *"""cluster_name config_file data_directory external_pid_file hba_file ident_file
+    listen_addresses log_directory max_slot_wal_keep_size port recovery_target_timeline
+    ssl_cert_file ssl_key_file unix_socket_directories""".split(),
+}
+#: With these sources, the server has chosen the value.
+DERIVED = ("default", "environment variable", "override")
+#: With these, the driver's session hides the server's value, even from RESET.
+OF_SESSION = ("global", "database", "user", "database user", "client")
+
+
+def with_unit(value: str, unit: "str | None") -> str:
+    if unit == "8kB" and value.isdecimal():
+        return f"{int(value) * 8}kB"
+    return value + (unit or "") * value[:1].isdecimal()
+
+
+def report(server: "Server", version: str, filed: dict[str, str]) -> "comparison.Report":
+    """Returns all settings and the installed extensions. Where the driver's session hides the
+    server's value, and for an application's settings, the files have to do."""
+    reporter = comparison.Reporter(dotted(version))
+    rows = server.sql.query("""
+        SELECT lower(name), reset_val, unit, vartype,
+            CASE WHEN source = 'session' AND reset_val = boot_val THEN 'default' ELSE source END
+        FROM pg_settings WHERE context <> 'internal'""")
+    known = {row[0] for row in rows}
+    rows += [[name, "", "", "string", "client"] for name in filed.keys() - known if "." in name]
+    for name, value, unit, kind, source in rows:
+        if name in OWN or name.startswith("failoverd."):
+            continue
+        if source not in OF_SESSION:
+            origin = "default" if source in DERIVED else "setting"
+            reporter.add(origin, name, with_unit(value or "", unit), is_text=kind == "string")
+        elif name in filed:
+            reporter.add("setting", name, filed[name], is_text=kind == "string")
+    try:
+        extensions = server.sql.query("SELECT name, default_version FROM pg_available_extensions")
+    except Failure:  # one faulty control file must not make the copy unready
+        extensions = []
+    reporter.report.update({f"extension:{name}": number or "" for name, number in extensions})
+    return reporter.report
 
 
 def commit_level_in_force(server: "Server") -> str:
@@ -69,6 +119,7 @@ def describe_settings(server: "Server") -> "Description":
         "filed": {name: filed[name] for name in settings if name in filed},
         "rule": {rule: line for rule, line, address in rules if address not in access.addresses()},
         "mapping": {mapping: line for mapping, line in mappings},
+        "all": {"report": comparison.pack(report(server, version, filed))},
     }
 
 
@@ -146,17 +197,26 @@ def differences(own: "Description", primary: "Description") -> "Iterator[str]":
     for mapping, line in primary["mapping"].items():
         if mapping not in own["mapping"]:
             yield f"pg_ident.conf lacks the mapping in line {line} of the primary's"
-    for name, value in own["setting"].items():
-        theirs = primary["setting"].get(name, value)
-        is_enough = int(value) >= int(theirs) if name in LIMITS else value == theirs
-        if not is_enough and own["filed"].get(name) != primary["filed"].get(name):
-            yield f"{name} is '{value}', but '{theirs}' on the primary"
     archives = primary["server"].get("archives"), own["server"]["archives"]
     if archives == ("yes", "no") and own["setting"]["archive_mode"] != "off":
         yield "it has no archive_command, but the primary has one"
-    version, theirs = own["server"]["version"], primary["server"].get("version", "0")
-    if int(version) < int(theirs):
-        yield f"it runs PostgreSQL {dotted(version)}, but the primary runs {dotted(theirs)}"
+    names = [
+        name
+        for name in own["setting"]
+        if name in primary["setting"] and own["filed"].get(name) != primary["filed"].get(name)
+    ]
+    here, there = (
+        {
+            comparison.VERSION: dotted(each["server"].get("version", "0")),
+            **{f"setting:{name}": each["setting"][name] for name in names},
+        }
+        for each in (own, primary)
+    )
+    yield from dict(comparison.differences(here, there, dict.fromkeys(LIMITS))).values()
+
+
+def other_differences(own: "Description", primary: "Description") -> "str | None":
+    return comparison.packed_warning(own["all"]["report"], primary["all"].get("report", ""))
 
 
 def surplus_rule(own: "Description", primary: "Description") -> "str | None":

@@ -20,6 +20,7 @@ from failoverd_drivers.postgresql import (
 from failoverd_drivers.postgresql import status, timelines
 from failoverd_drivers.postgresql.layout import ROLE
 from failoverd_drivers.postgresql.server import ANSWER, Progress, signal, until
+from failoverd_drivers.waiting import share
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -226,18 +227,26 @@ def request_promotion(server: "Server") -> None:
 
 
 def promote_open(server: "Server", tag: str) -> None:
-    names = server.sql.value("SHOW synchronous_standby_names")
+    names, replayed = server.sql.row(
+        f"SELECT current_setting('synchronous_standby_names'), {status.REPLAYED}"
+    )
+    first = int(replayed)
     keep_slots(server, tag)
     consumers.add_placeholders(server, drift.known_consumers(server))  # before any can connect
     server.reload(as_primary(server, tag))
     if not names:
         # Commits wait only once the checkpointer has read the setting, which it does before a
         # checkpoint.
-        server.connect(None).query("CHECKPOINT")
+        write_buffers(server, server.connect(None))
     mark_waiting(server, bool(driver.wait_for()))
     request_promotion(server)
     verifier = access.verifier(server)  # slow, so it is computed during the promotion
-    progress = Progress(lambda: server.sql.value("SELECT " + status.REPLAYED))
+
+    def describe() -> str:
+        done, end = map(int, server.sql.row(f"SELECT {status.REPLAYED}, {status.RECEIVED}"))
+        return f"replaying WAL: {share(done - first, end - first)}"
+
+    progress = Progress(lambda: server.sql.value("SELECT " + status.REPLAYED), describe)
 
     def is_done() -> bool:  # a query each millisecond would slow the promotion down
         until(lambda: not server.has(layout.SIGNAL), BRIEF)
@@ -346,7 +355,10 @@ def await_replay(sql: "Connection") -> None:
         least = min(least, int(lag or 0))
         return least
 
-    Progress(least_lag).until(lambda: least_lag() < CLOSE, REPLAY_STALL)
+    total = least_lag()
+    Progress(least_lag, lambda: f"the replica replays WAL: {share(total - least, total)}").until(
+        lambda: least < CLOSE or least_lag() < CLOSE, REPLAY_STALL
+    )
 
 
 def begin_segment(sql: "Connection") -> None:
@@ -363,7 +375,17 @@ def write_buffers(server: "Server", sql: "Connection") -> float:
     """Runs a checkpoint, and returns the seconds that it took."""
     begin = time.monotonic()
     sql.submit("CHECKPOINT")
-    Progress(lambda: hash(server.of_process("checkpointer", "io"))).until(lambda: sql.is_ready(0))
+    before = 0
+
+    def describe() -> str:
+        nonlocal before
+        moved = server.megabytes_moved("checkpointer")
+        before = before or moved  # a brief checkpoint must not wait for this search
+        return f"writing a checkpoint: {moved - before} MB"
+
+    Progress(lambda: server.of_process("checkpointer", "io"), describe).until(
+        lambda: sql.is_ready(0)
+    )
     sql.rows()
     return time.monotonic() - begin
 

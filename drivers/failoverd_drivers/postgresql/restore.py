@@ -173,7 +173,7 @@ def recover_to_target(server: "Server") -> None:
         """The recovery ends with a checkpoint, during which only the bytes written change."""
         return [server.replay_mark(), *server.of_process("checkpointer", "io").split()[3:4]]
 
-    progress = Progress(read_mark)
+    progress = Progress(read_mark, lambda: server.replay_mark() or "ending the recovery")
 
     def is_over() -> bool:
         progress.stalled_for()  # only reports progress; the daemon stops a stuck recovery

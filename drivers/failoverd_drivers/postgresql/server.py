@@ -11,17 +11,18 @@ from driver import Failure, param
 from failoverd_drivers.postgresql import layout, mistakes, pooler, shim, tls, wal
 from failoverd_drivers.postgresql.cache import Cache, stamp
 from failoverd_drivers.postgresql.serving import Serving
+from failoverd_drivers.waiting import Progress as Progress
+from failoverd_drivers.waiting import until as until
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     import signal as signal
     from collections.abc import Callable
-    from typing import Any, TypeVar, Union
+    from typing import Any, Union
 
     from failoverd_drivers.postgresql.client import Connection
     from failoverd_drivers.postgresql.upkeep import Upkeep
 
-    Result = TypeVar("Result")
     #: Additional settings for the command line of the server.
     Overrides = Union[dict[str, str], tuple[()]]
 else:
@@ -34,12 +35,12 @@ IN_CRASH_RECOVERY, IN_ARCHIVE_RECOVERY, IN_PRODUCTION = 4, 5, 6
 FORCED = "lease-over"
 #: After a stop for these reasons the data may be primary again, so the shutdown must be clean.
 PLANNED = ("reload", "restart", "shutdown", "stop")
+MOVES = ("move", "failback")
 #: After a stop for these reasons, no server may run for a long time to archive the last commits.
 FINAL = ("shutdown", "stop")
 
 # Timeouts and intervals, in seconds.
 ANSWER = 5
-PROGRESS = 0.25
 USUAL_RELOAD = 0.1
 SHUTDOWN_CHECKPOINT = 5
 LAST_WAL = 1
@@ -55,36 +56,6 @@ AT_LEAST = {
     "max_prepared_transactions": ("max_prepared_xacts", 0),
     "max_locks_per_transaction": ("max_locks_per_xact", 64),
 }
-
-
-def until(condition: "Callable[[], Result]", seconds: float = float("inf")) -> "Result":
-    """Polls `condition` until it is true or `seconds` have passed, and returns its last result. The
-    polls are frequent at first, and then ever less so."""
-    begin = time.monotonic()
-    while not (result := condition()) and (waited := time.monotonic() - begin) < seconds:
-        time.sleep(min(0.002 + waited / 60, 0.1))
-    return result
-
-
-class Progress:
-    """Reports progress to the daemon when a value changes, at most every `PROGRESS` seconds."""
-
-    def __init__(self, read_mark: "Callable[[], object]") -> None:
-        self.read_mark = read_mark
-        self.mark: object = None
-        self.changed_at = self.read_at = time.monotonic()
-
-    def stalled_for(self) -> float:
-        """Reads the value if that is due, and returns the seconds since it last changed."""
-        if (now := time.monotonic()) > self.read_at + PROGRESS:
-            mark, self.read_at = self.read_mark(), now
-            if mark and mark != self.mark:
-                self.mark, self.changed_at = mark, now
-                driver.progress(mark)
-        return now - self.changed_at
-
-    def until(self, condition: "Callable[[], object]", stall: float = float("inf")) -> None:
-        until(lambda: condition() or self.stalled_for() > stall)
 
 
 def send(pid: int, number: int) -> None:
@@ -206,9 +177,14 @@ class Server(layout.Layout):
         return ""
 
     def replay_mark(self) -> str:
-        """Returns a value that changes while the server replays: the name of the WAL segment at the
-        end of the startup process's title."""
-        return self.of_process("startup", "cmdline").strip("\0 ")[-24:]
+        """Returns a text that changes while the server replays, without asking the server."""
+        return wal.replay_progress(self, self.of_process("startup", "cmdline"))
+
+    def megabytes_moved(self, *titles: str) -> int:
+        """Returns how much the processes with these titles have read and written."""
+        return (
+            sum(int(n) for each in titles for n in self.of_process(each, "io").split()[1:4:2]) >> 20
+        )
 
     def identity(self) -> str:
         """Returns the process ID and the start time of the postmaster."""
@@ -413,7 +389,7 @@ class Server(layout.Layout):
             shim.verify(self, lock)
             return has_started()
 
-        until(is_up)
+        Progress(self.replay_mark).until(is_up)
 
     def is_ready(self) -> bool:
         return self.lock_file()[7] == "ready"
@@ -482,12 +458,22 @@ class Server(layout.Layout):
         if until(lambda: has_ended() or self.lock_file()[7] == "stopping", LAST_WAL):
             end_and_check(laggards)  # now no consumer can connect again
             self.prepare_start()
-            is_written = until(lambda: end_and_check(laggards), SHUTDOWN_CHECKPOINT)
+            is_written = self.await_writing(lambda: end_and_check(laggards), SHUTDOWN_CHECKPOINT)
             if not is_written and patience > SHUTDOWN_CHECKPOINT:
                 until(lambda: end_and_check(self.blocking_senders()), patience)
             if driver.variable("REASON") in FINAL:
                 self.await_archiver(has_ended, began_at)
-            until(has_ended, LAST_WAL)
+            self.await_writing(has_ended, LAST_WAL)
+
+    def await_writing(self, condition: "Callable[[], bool]", seconds: float) -> bool:
+        """Waits for a step of a shutdown. A long write leaves much to write and to send, so in a
+        move the seconds count only while that work makes no progress."""
+        if driver.variable("REASON") not in MOVES:
+            return until(condition, seconds)
+        return Progress(
+            lambda: self.megabytes_moved("checkpointer", "walsender"),
+            lambda: "writing and sending the last changes",
+        ).until(condition, seconds)
 
     def prepare_start(self) -> None:
         """Writes the replica settings during a move's shutdown, so the start need not."""
@@ -511,7 +497,7 @@ class Server(layout.Layout):
     def await_archiver(self, has_ended: "Callable[[], bool]", began_at: float) -> None:
         self.note_backlog()  # first, because the daemon may cut the wait short
         end = began_at + (ARCHIVE_LIMIT_IN_HANDOVER if self.is_handing_over() else ARCHIVE_LIMIT)
-        Progress(lambda: len(self.unarchived())).until(
+        Progress(lambda: f"archiving: {len(self.unarchived())} WAL files are left").until(
             lambda: has_ended() or not self.unarchived() or time.monotonic() > end, ARCHIVE_STALL
         )
 

@@ -262,11 +262,15 @@ def of_stuck_replica(server: "Server") -> "Facts":
     }
 
 
+def starting(server: "Server") -> "Facts":
+    return {"state": "starting", "progress": server.replay_mark() or None}
+
+
 def of_replica(server: "Server") -> "Facts":
     if server.is_promoting():
         raise Failure("the server may be about to become the primary")
     if not (rows := until(lambda: server.sql.query(REPLICA), AWAKE)):
-        return {"state": "starting"}
+        return starting(server)
     position, replayed, is_streaming, is_paused, conninfo, slot, silent_since = rows[0]
     node = followed(conninfo, slot)
     facts = {
@@ -368,7 +372,7 @@ def of_running(server: "Server", pid: int) -> "Facts":
     except NotOpen:
         if not is_recovering(server):
             raise
-        return of_stuck_replica(server) if is_stuck(server) else {"state": "starting"}
+        return of_stuck_replica(server) if is_stuck(server) else starting(server)
     except Failure as failure:
         # Name a full disk as the cause: PostgreSQL 15 says only "could not write init file".
         # See tests/real/assumptions/postgresql-hides-a-full-disk-from-new-connections.sh.

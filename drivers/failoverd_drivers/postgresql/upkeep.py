@@ -158,7 +158,11 @@ class Upkeep:
         idle = [
             f"the unused slot {name} keeps WAL" for name in logical.staying(server, "NOT active")
         ]
-        return problems, [drift.surplus_rule(own, primary), *idle]
+        return problems, [
+            drift.surplus_rule(own, primary),
+            *idle,
+            drift.other_differences(own, primary),
+        ]
 
     def run(self, facts: "Facts") -> "Facts":
         try:

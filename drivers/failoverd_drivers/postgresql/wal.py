@@ -10,13 +10,14 @@ import sys
 
 from driver import Failure
 from failoverd_drivers.postgresql import timelines
+from failoverd_drivers.waiting import share
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from failoverd_drivers.postgresql.server import Server
 
 # Offsets in pg_control and in the first page of a segment.
-CHECKPOINT, CHECKPOINT_TIMELINE, PAGE_SIZE = 32, 48, 36
+CHECKPOINT, REDO, CHECKPOINT_TIMELINE, PAGE_ADDRESS, PAGE_SIZE = 32, 40, 48, 8, 36
 # The sizes of WAL page headers, and the alignment of records.
 FIRST_HEADER, OTHER_HEADER, ALIGNMENT = 40, 24, 8
 
@@ -53,6 +54,25 @@ def checkpoint(server: "Server") -> tuple[int, int]:
     """Returns the timeline and the position of the last checkpoint record."""
     path = server.file("global/pg_control")
     return number_at(path, CHECKPOINT_TIMELINE, 4), number_at(path, CHECKPOINT, 8)
+
+
+def replay_progress(server: "Server", title: str) -> str:
+    """Returns how far a recovery has come since the last checkpoint began, or an empty text. The
+    title of the startup process ends with the segment that it reads. A segment that is only kept
+    for reuse begins with the address that it had before."""
+    current = title.strip("\0 ")[-24:]
+    if len(current) < 24 or current.strip("0123456789ABCDEF"):
+        return "opening the data" if title else ""
+    try:
+        size = os.path.getsize(server.file("pg_wal/" + current))
+        done = end = segment_start(current, size)
+        for name in timelines.segments(server):
+            if segment_start(name, size) == end:
+                end += size * (number_at(server.file("pg_wal/" + name), PAGE_ADDRESS, 8) == end)
+        first = min(done, number_at(server.file("global/pg_control"), REDO, 8) // size * size)
+    except (OSError, ZeroDivisionError):  # the segment comes from the archive
+        return f"replaying WAL: {current}"
+    return f"replaying WAL: {share(done - first, end - first)}"
 
 
 def record_end(start: int, length: int, page: int, segment: int) -> int:

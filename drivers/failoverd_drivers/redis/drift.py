@@ -10,6 +10,7 @@ import time
 
 import driver
 from driver import Failure
+from failoverd_drivers import comparison
 
 from . import peers
 from .files import OWN
@@ -31,9 +32,23 @@ FILE = f"{OWN}/primary"
 FETCH_INTERVAL_S, FETCH_TIMEOUT_S = 5, 0.2
 #: Limits that may be higher on a replica than on its primary. The value 0 means no limit.
 LIMITS = ("databases", "maxclients", "maxmemory", "proto-max-bulk-len")
+#: A replica that differs in one of these settings is not ready. Any other causes a warning.
 COMPARED = (*LIMITS, "maxmemory-policy", "notify-keyspace-events")
+#: The settings that differ by node, that the driver changes, or that are compared in another way.
+OWN_SETTINGS = {
+    *COMPARED,
+    *"""aclfile appendonly availability-zone bind bind-source-addr dir logfile masterauth masteruser
+    pidfile port primaryauth primaryuser rdb-del-sync-files repl-ping-replica-period replicaof
+    requirepass tls-port unixsocket""".split(),
+}
+#: A setting whose name has such a part is about the host, or is the former name of another.
+OWN_PARTS = ("announce", "cpulist", "-cert-", "-key-file", "slave", "ziplist", "lua-time")
+#: A resident driver asks for all settings only this often, in seconds.
+REPORT_INTERVAL_S = 30
 
 next_fetch = 0.0
+#: The last packed report: the server's run id, when the report expires, and its text.
+last_report = "", 0.0, ""
 
 
 def describe_users(link: "Connection") -> "Iterator[tuple[str, str]]":
@@ -51,6 +66,28 @@ def describe_users(link: "Connection") -> "Iterator[tuple[str, str]]":
             yield f"rights:{name}", digest(*sorted(rights))
 
 
+def report(settings: "Settings", link: "Connection", info: "Info") -> str:
+    """Returns all settings, packed. The server gives no types, so only numbers and switches count
+    as plain values."""
+    global last_report
+    if last_report[0] == info["run_id"] and time.monotonic() < last_report[1]:
+        return last_report[2]
+    product = peers.version(info)[0]
+    reporter = comparison.Reporter(info[f"{product}_version"])
+    values = link.call("CONFIG", "GET", "*")
+    for name, value in zip(values[::2], values[1::2]):
+        if name not in OWN_SETTINGS and not any(part in name for part in OWN_PARTS):
+            is_plain = value in ("yes", "no") or value.lstrip("-").isdecimal()
+            kind = "value" if settings.get(name) is None else "setting"
+            reporter.add(kind, name, value, is_text=not is_plain)
+    last_report = (
+        info["run_id"],
+        time.monotonic() + REPORT_INTERVAL_S,
+        comparison.pack(reporter.report),
+    )
+    return last_report[2]
+
+
 def describe(settings: "Settings", link: "Connection", info: "Info") -> "Description":
     values, modules = link.batch(("CONFIG", "GET", *COMPARED), ("INFO", "modules"))
     product = peers.version(info)[0]
@@ -60,7 +97,11 @@ def describe(settings: "Settings", link: "Connection", info: "Info") -> "Descrip
         # A replica of release 0.10.0 adds no log, and would not be ready if this said "yes".
         "appendonly": "added" if settings.adds_log else "yes" if settings.appends else "no",
         **{f"setting:{name}": value for name, value in zip(values[::2], values[1::2])},
-        **{f"module:{rest.split(',')[0]}": "" for rest in modules.split("module:name=")[1:]},
+        **{
+            f"module:{rest.split(',')[0]}": rest.partition("ver=")[2].split(",")[0]
+            for rest in modules.split("module:name=")[1:]
+        },
+        "report": report(settings, link, info) if driver.current_verb() == "status" else "",
         **dict(describe_users(link)),
     }
     return {name.replace("|", "?"): value for name, value in facts.items()}
@@ -92,14 +133,21 @@ def of_primary() -> "Description":
     return dict(fact.rpartition("=")[::2] for fact in driver.read(FILE, "").split("|")[1:])
 
 
-def is_enough(name: str, own: str, theirs: str) -> bool:
-    if name in LIMITS:
-        return own == "0" or int(own) >= int(theirs) > 0
-    return set(own) == set(theirs) if name == "notify-keyspace-events" else own == theirs
+def essentials(description: "Description", product: str) -> "comparison.Report":
+    """Returns what a replica must have as its primary does. Only the versions of one product can
+    be compared."""
+    found = {
+        key: "".join(sorted(value)) if key.endswith(":notify-keyspace-events") else value
+        for key, value in description.items()
+        if key.startswith(("setting:", "module:"))
+    }
+    return {**found, comparison.VERSION: description.get(product, "")}
 
 
-def numbers(version: str) -> list[int]:
-    return [int(part) for part in version.split(".") if part.isdecimal()]
+def other_differences(own: "Description", primary: "Description") -> "str | None":
+    if not own["report"]:
+        return None
+    return comparison.packed_warning(own["report"], primary.get("report", ""))
 
 
 def differences(own: "Description", primary: "Description") -> "Iterator[str]":
@@ -107,19 +155,19 @@ def differences(own: "Description", primary: "Description") -> "Iterator[str]":
     equal versions, because each release prints them differently."""
     has_same_key = own["key"] == primary.get("key")
     has_same_version = all(own[key] == primary.get(key) for key in own if key.startswith("version"))
+    product = next(key for key in own if key.startswith("version:"))
+    if primary:
+        here, there = essentials(own, product), essentials(primary, product)
+        yield from dict(comparison.differences(here, there, dict.fromkeys(LIMITS, "0"))).values()
     for key, theirs in primary.items():
         kind, _, name = key.partition(":")
         value = own.get(key, theirs)
-        if kind in ("module", "user") and key not in own:
-            yield f"it lacks the {kind} {name}, which the primary has"
-        elif kind == "setting" and not is_enough(name, value, theirs):
-            yield f"{name} is '{value}', but '{theirs}' on the primary"
+        if kind == "user" and key not in own:
+            yield f"it lacks the user {name}, which the primary has"
         elif kind in ("persistence", "appendonly") and (value, theirs) == ("no", "yes"):
             is_implied = kind == "appendonly" and own["persistence"] == "no"
             if not is_implied:
                 yield f"{kind} is off, but it is on for the primary"
-        elif kind == "version" and numbers(value) < numbers(theirs):
-            yield f"it runs version {value}, but the primary runs {theirs}"
         elif kind == "user" and has_same_key and set(theirs.split(",")) - set(value.split(",")):
             yield f"the user {name} lacks a password that it has on the primary"
         elif kind == "rights" and has_same_key and has_same_version and value != theirs:

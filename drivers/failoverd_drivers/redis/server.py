@@ -12,6 +12,7 @@ import time
 
 import driver
 from driver import Failure
+from failoverd_drivers.waiting import share
 from health import Silent
 
 from . import listening, overload, position, tls
@@ -74,6 +75,20 @@ def saved_bytes() -> int:
         return sum(os.path.getsize(name) for name in os.listdir() if name.startswith("temp-"))
     except FileNotFoundError:
         return 0
+
+
+def loading(info: "Info") -> "str | None":
+    """Returns how much of its data the server has loaded. A transfer has no known size."""
+    done, total = (int(info.get(f"loading_{each}_bytes", 0)) for each in ("loaded", "total"))
+    if not done:
+        return None
+    return f"loading the data: {share(done, total) if total >= done else f'{done >> 20} MB'}"
+
+
+def saving(info: "Info") -> str:
+    done, total = (int(info.get(f"current_save_keys_{each}", 0)) for each in ("processed", "total"))
+    keys = f"{done} of {total} keys, " if total else ""
+    return f"saving the data: {keys}{saved_bytes() >> 10} kB written"
 
 
 class Server:
@@ -269,20 +284,20 @@ class Server:
             f"{self.settings.program} {how}: {'; '.join(lines)} (see {os.path.abspath(log)})"
         )
 
-    def report_progress(self, loaded_bytes: int = 0) -> None:
-        """Extends the time limit of the verb if the server has loaded or saved more."""
-        if driver.current_verb() not in ("create", "promote"):
+    def report_progress(self, info: "Info") -> None:
+        """Reports what the server does, if it has loaded or saved more."""
+        if driver.current_verb() in ("status", "rebuild"):
             return
-        progress = loaded_bytes, saved_bytes()
+        progress = int(info.get("loading_loaded_bytes", 0)), saved_bytes()
         if progress not in (self.progress, (0, 0)):
             self.progress = progress
-            driver.progress("%d bytes loaded, %d saved" % progress)
+            driver.progress(loading(info) or saving(info))
 
     def wait_info(self, link: Connection, condition: "Callable[[Info], bool]") -> "Info":
         def poll() -> "Info | None":
             if condition(info := link.info()):
                 return info
-            self.report_progress(int(info.get("loading_loaded_bytes", 0)))
+            self.report_progress(info)
             return None
 
         try:
@@ -300,7 +315,7 @@ class Server:
         try:
             link.send(("SHUTDOWN", *how))
             while not select.select([link.socket], [], [], 0.1)[0]:
-                self.report_progress()
+                self.report_progress({})
             link.socket.settimeout(None)
             link.receive(1)
         except ConnectionError:

@@ -3,13 +3,14 @@
 
 import _socket
 import os
+import time
 
 import driver
 import health
 from driver import Failure
 
 from . import overload
-from .resp import Connection, Full, Halted, Refusal, Working
+from .resp import Busy, Connection, Full, Halted, Overload, Refusal, Working
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -59,6 +60,20 @@ def await_answer(server: "Server") -> health.Process:
         elif after.state == "R" and major_faults(pid) == faults:
             raise Working("the server is busy with a long command") from None
     return before
+
+
+def await_command(server: "Server") -> None:
+    """Implements `checkpoint`: lets a script or a long command end while no stop_timeout runs."""
+    while True:
+        try:
+            await_answer(server)
+            server.connect().call("PING")
+            return
+        except Busy as refusal:
+            driver.progress(overload.status(refusal)["detail"])  # raises if it lasts for too long
+            time.sleep(0.1)
+        except Overload:
+            return
 
 
 def visit(server: "Server", is_primary: bool) -> "str | None":

@@ -15,7 +15,7 @@ from driver import Failure
 from . import appending, drift, listening, overload, peers, position, serving, tls
 from .files import DIRTY, LIBRARY, OWN, RESTARTING, TRANSIENT, TWINS, Files, library
 from .resp import Connection, Full, Overload, Refusal
-from .server import NOBODY, PEER, Server, peer_password, peer_user, wait
+from .server import NOBODY, PEER, Server, loading, peer_password, peer_user, wait
 from .settings import Settings
 
 TYPE_CHECKING = False
@@ -136,6 +136,8 @@ class Copy:
         os.chdir(self.settings.directory)  # a socket's path must be short, so it is relative
         self.files = Files(self.settings)
         self.server = Server(self.settings, self.files)
+        #: The differences from the primary that leave the copy ready.
+        self.drift: "str | None" = None
 
     # --- Status
 
@@ -260,7 +262,7 @@ class Copy:
         info, user = link.info(), purpose(link)
         is_primary = info["role"] == "master"
         if not is_primary and not is_loaded(info):
-            return {"state": "starting", "id": self.data_id(link)}
+            return {"state": "starting", "id": self.data_id(link), "progress": loading(info)}
         if user.startswith(PROMOTED) and driver.variable("SECRET"):
             self.offer(link, info, user[len(PROMOTED) :])
         base = position.base()
@@ -294,7 +296,7 @@ class Copy:
         if facts["detail"]:
             facts["ready"] = "no"
         else:
-            facts["detail"] = self.warning(info)
+            facts["detail"] = "; ".join(filter(None, [self.warning(info), self.drift])) or None
         if is_primary:
             return {
                 "state": "primary",
@@ -321,7 +323,9 @@ class Copy:
             if is_status and node and info["master_link_status"] == "up":
                 drift.fetch(self.settings, node)
             own = drift.describe(self.settings, link, info)
-            return next(drift.differences(own, drift.of_primary()), None)
+            primary = drift.of_primary()
+            self.drift = drift.other_differences(own, primary)
+            return next(drift.differences(own, primary), None)
         except Overload:
             raise
         except (OSError, Failure) as error:
@@ -761,7 +765,7 @@ def main(product: str) -> None:
         "demote": verb(Copy.step_down),
         "clear": verb(lambda _: aside.clear(OWN)),
         "wait-for": lambda: None,
-        "checkpoint": lambda: None,
+        "checkpoint": verb(lambda copy: serving.await_command(copy.server)),
     }
     guarded = seal.guarded(verbs, lambda: Copy(product).files.seal())
     driver.main(guarded, status, peers.confirmed_tickets.clear)

@@ -155,6 +155,7 @@ def test_the_configuration_knows_the_parameters_that_each_driver_reads():
     sources.insert(1, "drbd")
     for names, pattern in zip(known, sources, strict=True):
         text = "".join(file.read_text() for file in DRIVERS.glob(pattern))
+        text = text.replace("import comparison", 'param("may_differ"')
         text = text.replace("wants_tls(", 'param("tls"')
         text = text.replace('ACCEPTABLE = ("', 'param("')
         read = set(re.findall(r'(?:param|number|is_accepted)\("(\w+)"', text))

@@ -38,12 +38,12 @@ def login(node):
 def test_tables_without_transactions_are_named(pair):
     alpha, _ = pair
     alpha.accept("nontransactional")
-    alpha.sql("CREATE VIEW seen AS SELECT 1", "CREATE TABLE parts (a int) PARTITION BY KEY (a)")
+    alpha.sql("CREATE VIEW seen AS SELECT 1", "CREATE TABLE parts (a int KEY) PARTITION BY KEY (a)")
     assert is_quiet(alpha)
     for engine in "MyISAM", "Aria", "MEMORY", "CSV":
         alpha.sql(f"CREATE OR REPLACE TABLE odd (a int NOT NULL) ENGINE={engine}")
         assert warns(alpha, f"app.odd is {engine}", "ENGINE=InnoDB")
-    alpha.sql("ALTER TABLE odd ENGINE=InnoDB")
+    alpha.sql("ALTER TABLE odd ENGINE=InnoDB, ADD KEY (a)")
     assert is_quiet(alpha)
 
 

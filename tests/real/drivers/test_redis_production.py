@@ -236,8 +236,8 @@ def test_loading_and_saving_report_progress(make, product):
     alpha.ask("shutdown", "save")
     alpha.reaches("stopped")
     alpha.run("create")
-    assert re.search("^progress=[1-9].* 0 saved", alpha.output, re.M)
-    assert re.search("^progress=0 .* [1-9]", alpha.output, re.M)
+    assert re.search(r"^progress=loading the data: [1-9]\d* of \d+ kB", alpha.output, re.M)
+    assert re.search(r"^progress=saving the data: .*[1-9]\d* kB written", alpha.output, re.M)
     alpha.run("start")
     alpha.reaches("replica")
     alpha.run("promote")
@@ -303,3 +303,36 @@ def test_a_restart_does_not_end_a_server_that_could_not_start_again(make):
     alpha.config.write_text(alpha.config.read_text() + "appenddirname other\n")
     alpha.refuses("demote", "would ignore", REASON="restart")
     assert alpha.run("promote")["state"] == "primary"
+
+
+@both_products
+def test_any_other_setting_that_differs_is_named_without_its_secrets(make, product):
+    alpha, beta = pair(make, "", product)
+    assert "detail" not in compare(beta, alpha)
+    for name, value, detail in (
+        ("timeout", "300", "timeout is '0', but '300' on the primary"),
+        ("proc-title-template", "hunter2", "proc-title-template differs"),
+    ):
+        assert alpha.ask("config", "set", name, value) == "OK"
+        until(lambda: detail in compare(beta, alpha).get("detail", ""), detail)
+        assert "ready" not in beta.facts()
+        assert "hunter2" not in beta.output + alpha.ask("acl", "users")
+        assert "detail" not in beta.run("status", PRIMARY="alpha", PARAM_may_differ=name)
+        beta.ask("config", "set", name, value)
+        assert "detail" not in compare(beta, alpha)
+
+
+@pytest.mark.parametrize("verbs", [["checkpoint", "demote"], ["demote"]], ids="-".join)
+def test_a_move_waits_for_a_write_during_which_the_server_answers_nobody(make, verbs):
+    alpha, beta = pair(make, "busy-reply-threshold 60000")
+    processes = alpha.processes()
+    alpha.status()
+    script = """redis.call('set', 'long', 1) local t = redis.call('time')[1]
+        repeat until redis.call('time')[1] - t > 8""".replace("\n", " ")
+    with socket.create_connection((alpha.local, PORT), 60) as link:
+        link.sendall(f'auth pw\r\neval "{script}" 0\r\n'.encode())
+        for verb in verbs:
+            facts = alpha.run(verb, REASON="move")
+    assert facts["state"] == "replica" and alpha.processes() == processes, alpha.output
+    beta.run("promote")
+    assert "long" in beta.keys()
