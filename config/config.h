@@ -168,6 +168,7 @@ struct config_resource {
 	char directory[CONFIG_PATH_BYTES]; /* the working directory; "" means / */
 	struct command environment;        /* "NAME=value" words for all commands of the resource */
 	struct command secret_files;       /* "NAME=/path" words for all commands of the resource */
+	struct command disks;              /* further paths where the resource stores data */
 	char stop_signal[CONFIG_SIGNAL_BYTES];   /* stops a process resource; "" means TERM */
 	char reload_signal[CONFIG_SIGNAL_BYTES]; /* reloads a process resource; "" means HUP */
 	struct command reload;   /* reloads a script-like resource; no words: not set */

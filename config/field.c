@@ -502,6 +502,21 @@ static enum code take_secret_files(const struct field *field, void *at, const ch
 	           : code;
 }
 
+static enum code take_disks(const struct field *, void *at, const char *text, struct error *error)
+{
+	constexpr unsigned DISKS_MAX = 8;
+	const struct command *paths = at;
+	char path[CONFIG_PATH_BYTES];
+	struct error doubt;
+	TRY(value_words(text, at, &doubt, error));
+	if (paths->word_count == 0 || paths->word_count > DISKS_MAX)
+		return error_set(error, CODE_INVALID, "expected 1 to %u paths, separated by blanks",
+		                 DISKS_MAX);
+	for (unsigned i = 0; i < paths->word_count; i++)
+		TRY(value_path(command_word(paths, i), path, error));
+	return CODE_OK;
+}
+
 static bool format_command(const void *at, const struct config *config, struct text *out)
 {
 	(void)config;
@@ -585,6 +600,7 @@ static const struct kind {
     [VALUE_RULE] = {"routing rule", .parse = route_parse_rule},
     [VALUE_UNIT] = {"unit name", .parse = unit_parse},
     [VALUE_START_PARAMETERS] = {"words", take_start_parameters, format_command, .is_list = false},
+    [VALUE_DISKS] = {"list of 1 to 8 absolute paths", take_disks, format_command, .is_list = false},
     [VALUE_HOST] = {"full host name", .parse = dns_host},
     [VALUE_SPN] = {"service principal name", .parse = dns_spn},
     [VALUE_TARGET] = {"list of addresses, or one full host name", .parse = dns_targets},

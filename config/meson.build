@@ -24,6 +24,7 @@ config_sources = files(
   'local.c',
   'match.c',
   'member.c',
+  'mount.c',
   'ocf.c',
   'option.c',
   'overlap.c',

@@ -8,7 +8,7 @@
 
 #include "config/config.h"
 
-enum { TYPE_KEYS_MAX = 15, TYPE_DEFAULTS_MAX = 5 };
+enum { TYPE_KEYS_MAX = 16, TYPE_DEFAULTS_MAX = 5 };
 
 /* Marker defaults that leave a key unset, so that the agent or unit decides; see times_of. */
 extern const char TYPE_ADVISED[], TYPE_OF_UNIT[];

@@ -23,6 +23,7 @@
 #include "proto/lease/snapshot.h"
 #include "proto/lease/timing.h"
 #include "proto/lease/voting.h"
+#include "proto/policy/disk_health.h"
 #include "proto/policy/candidacy.h"
 #include "proto/policy/client_path.h"
 #include "proto/policy/command.h"
@@ -300,6 +301,8 @@ static void hear_of_host(struct step *step, const struct event *event)
 		step->m->roles[event->as.reach.role].better_connected = event->as.reach.better;
 	} else if (event->kind == EVENT_SIDE) {
 		step->m->pair.side = event->as.side;
+	} else if (event->kind == EVENT_DISKS) {
+		disk_health_hear_host(step, event);
 	} else if (event->kind == EVENT_WATCHDOG) {
 		step->m->has_watchdog = event->as.has_watchdog;
 	} else if (event->kind == EVENT_WRITES) {
@@ -388,6 +391,7 @@ static void dispatch(struct step *step, const struct event *event)
 	case EVENT_REACH:
 	case EVENT_SIDE:
 	case EVENT_WRITES:
+	case EVENT_DISKS:
 		hear_of_host(step, event);
 		break;
 	case EVENT_PERSISTED:

@@ -14,6 +14,7 @@
 #include "proto/lease/sharing.h"
 #include "proto/lease/timing.h"
 #include "proto/lease/voter.h"
+#include "proto/policy/disk_health.h"
 #include "proto/policy/drain.h"
 #include "proto/policy/fitness.h"
 #include "proto/policy/maintenance.h"
@@ -301,6 +302,7 @@ bool member_next_page(struct member *m, struct instant now, struct heartbeat *pa
 			quarantine_fill_page(m, now, page);
 		}
 		fill_roles(m, now, page);
+		disk_health_fill_page(m, page);
 		m->first_page = false;
 		m->pages_due = m->next_page_role < m->role_count;
 	}

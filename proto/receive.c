@@ -21,6 +21,7 @@
 #include "proto/lease/role_table.h"
 #include "proto/lease/voter.h"
 #include "proto/lease/voting.h"
+#include "proto/policy/disk_health.h"
 #include "proto/policy/candidacy.h"
 #include "proto/policy/client_path.h"
 #include "proto/policy/drain.h"
@@ -278,6 +279,7 @@ void peers_receive(struct step *step, uint8_t sender, uint8_t path, const struct
 			client_path_hear(step, sender, page);
 		drain_note(step, sender, page);
 		readiness_hear(step, sender, page);
+		disk_health_hear_page(m, sender, page, echoed);
 		clock_pause_hear(step, sender, page);
 		if (instant_before(step->now, fresh_until))
 			fence_hear(step, sender, page, echoed);

@@ -128,13 +128,25 @@ static const struct subcommand service = {
     .summary = "manage the daemon as a Windows service",
     .children = service_commands,
 };
-static const struct subcommand *const internal_commands[] = {
-    &command_certificate,   &command_unit,           &command_dns,
-    &command_spn,           &command_probe,          &command_health_port,
-    &command_reserve_ports, &command_reserve_units,  &command_reload_for_signal,
-    &command_witness_store, &command_directory,      &command_config_receive,
-    &command_config_switch, &command_config_discard, &command_config_keep,
-    &command_role_step,     &complete_command,       NULL};
+static const struct subcommand *const internal_commands[] = {&command_certificate,
+                                                             &command_unit,
+                                                             &command_dns,
+                                                             &command_spn,
+                                                             &command_probe,
+                                                             &command_health_port,
+                                                             &command_reserve_ports,
+                                                             &command_reserve_units,
+                                                             &command_reload_for_signal,
+                                                             &command_witness_store,
+                                                             &command_directory,
+                                                             &command_config_receive,
+                                                             &command_config_switch,
+                                                             &command_config_discard,
+                                                             &command_config_keep,
+                                                             &command_role_step,
+                                                             &command_disks,
+                                                             &complete_command,
+                                                             NULL};
 static const struct subcommand internal = {
     .name = "internal",
     .summary = "commands run by failoverd itself and by shells",

@@ -36,6 +36,7 @@ enum handover_section {
 	HANDOVER_CAUSES = 15,
 	/* keyed by name, for a start that judges a configuration edit */
 	HANDOVER_RUNNING_STRAYS = 20,
+	HANDOVER_DISK_PATHS = 25,
 };
 
 enum {

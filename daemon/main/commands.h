@@ -20,7 +20,7 @@ enum exit_code cleanup_for_guard(const struct options *options);
 
 /* Both programs contain these commands: the daemon and `check` start them as COMMAND_SELF. */
 extern const struct subcommand command_version, command_certificate, command_unit, command_dns,
-    command_spn, command_probe, command_health_port, command_witness_store;
+    command_spn, command_probe, command_health_port, command_witness_store, command_disks;
 
 /* Must be a program's first call. Opens any standard stream that is closed, or exits. Returns the
  * command line in UTF-8. */

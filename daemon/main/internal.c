@@ -15,6 +15,7 @@
 #include "daemon/io/certificate.h"
 #include "daemon/main/commands.h"
 #include "daemon/platform/process.h"
+#include "daemon/readiness/disks/prober.h"
 #include "daemon/resource/kinds/dns.h"
 #include "daemon/resource/kinds/health_port.h"
 #include "daemon/resource/kinds/service_action.h"
@@ -201,6 +202,24 @@ static enum exit_code run_probe(const struct options *options)
 	return code == CODE_OK ? EXIT_DONE : EXIT_REFUSED;
 }
 
+/* --- disks */
+
+static enum exit_code run_disks(const struct options *options)
+{
+	struct error error;
+
+	if (options->operand_count == 1 && strcmp(options->operands[0], "probe") == 0)
+		prober_serve();
+	if (options->operand_count != 2 || strcmp(options->operands[0], "list") != 0) {
+		(void)fputs("failoverd: disks: expected probe, or list and a unit\n", stderr);
+		return EXIT_USAGE;
+	}
+	if (prober_print_service(options->operands[1], &error) == CODE_OK)
+		return EXIT_DONE;
+	(void)fprintf(stderr, "failoverd: disks: %s\n", error.text);
+	return EXIT_REFUSED;
+}
+
 /* --- witness-store */
 
 static enum exit_code run_witness_store(const struct options *options)
@@ -322,4 +341,15 @@ const struct subcommand command_witness_store = {
     .summary = "serve the store of a passive witness",
     .details = "Answers the daemon's requests on standard input. PLACE only identifies the process "
 	       "in listings.",
+};
+
+const struct subcommand command_disks = {
+    .name = "internal disks",
+    .operands = "ACTION [UNIT]",
+    .least = 1,
+    .most = 2,
+    .run = run_disks,
+    .summary = "probe file systems",
+    .details = "ACTION is probe, which answers the daemon's requests on standard input; or list, "
+	       "which prints the paths that UNIT names.",
 };

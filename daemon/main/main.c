@@ -37,7 +37,8 @@ int main(int argc, char **argv)
 	                                        &command_spn,
 	                                        &command_probe,
 	                                        &command_health_port,
-	                                        &command_witness_store};
+	                                        &command_witness_store,
+	                                        &command_disks};
 
 	run.run = run_daemon;
 	cleanup.run = run_cleanup;

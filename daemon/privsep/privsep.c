@@ -18,6 +18,8 @@
 #include "daemon/fence/agent.h"
 #include "daemon/platform/starter.h"
 #include "daemon/privsep/permit.h"
+#include "daemon/readiness/disks/paths.h"
+#include "daemon/readiness/disks/prober.h"
 #include "daemon/readiness/match/digest.h"
 #include "daemon/readiness/self_check.h"
 #include "daemon/replica/resident.h"
@@ -160,6 +162,17 @@ static void issue_probe(struct privsep *privsep, const struct resource *resource
 	      PERMIT_UNTIL_REBOOT);
 }
 
+static void issue_prober(struct privsep *privsep, const struct config_resource *config)
+{
+	struct command command;
+	struct child_options options = prober_options(&command, nullptr);
+	issue(privsep, &options, config->user, PERMIT_UNTIL_RELOAD);
+	if (!disk_paths_are_listed(config))
+		return;
+	options = prober_options(&command, config->unit);
+	issue(privsep, &options, config->user, PERMIT_UNTIL_RELOAD);
+}
+
 static void issue_resource(struct privsep *privsep, uint8_t index)
 {
 	const struct config_resource *config = &privsep->config->resources[index];
@@ -169,6 +182,8 @@ static void issue_resource(struct privsep *privsep, uint8_t index)
 	struct task_call call;
 	if (config->driver[0] != '\0')
 		issue_verbs(privsep, &resource);
+	if (disk_paths_roles(privsep->config, index) != 0)
+		issue_prober(privsep, config);
 	/* The only command of a `follow` resource just watches, so it stays permitted after a
 	 * reload. */
 	issue_action(privsep, &resource, &config->start,

@@ -15,6 +15,7 @@
 
 struct copies;
 struct copy;
+struct disk_paths;
 struct member;
 
 /* These callbacks are called from the event loop. `role` is an index into the configuration. */
@@ -28,6 +29,8 @@ struct copies_hooks {
 	void (*changed)(void *context, const struct resource_change *change);
 	/* reports this node's fitness (CONDITION_DRIVER) after each driver status */
 	fitness_hook *fitness;
+	/* passes on the paths that a driver's status names */
+	void (*disks)(void *context, uint8_t role, const struct disk_paths *paths);
 };
 
 /* All pointers are borrowed until copies_close. */

@@ -12,6 +12,7 @@
 
 #include "config/text.h"
 #include "daemon/base/wall_clock.h"
+#include "daemon/readiness/disks/paths.h"
 #include "proto/base/backoff.h"
 #include "proto/member.h"
 #include "proto/replica/copy.h"
@@ -633,6 +634,9 @@ void copy_ended(void *context, const struct driver_result *result)
 		copy->fails_to_archive = result->fails_to_archive;
 		copy->throttles[VERB_STATUS] = (struct log_throttle){0};
 		memcpy(copy->detail, result->detail, DETAIL_BYTES);
+		if (!copy->is_outgoing && result->disks != nullptr && result->disks->count > 0)
+			copy->settings->hooks.disks(copy->settings->hooks.context, copy->role,
+			                            result->disks);
 		report(copy, result->status);
 		report_readiness(copy, result->is_unready);
 		advise_if_spared(copy);

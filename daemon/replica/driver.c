@@ -168,6 +168,7 @@ static void take_result(struct driver *driver, struct task_end end, const char *
 	result->status = driver->reader.status;
 	result->status.asked_at = asked_at;
 	result->process = (int64_t)driver->reader.process;
+	result->disks = &driver->reader.disks;
 	result->is_unready = driver->reader.is_unready;
 	result->is_recovering = driver->reader.is_recovering;
 	result->fails_to_archive = driver->reader.fails_to_archive;

@@ -19,6 +19,8 @@ struct driver_result {
 	bool fails_to_archive;     /* the printed status has archiving-fails=yes */
 	int64_t process;           /* the value of process= in the printed status, or 0 */
 	struct copy_status status; /* the status that the driver printed, plus `asked_at` */
+	/* the paths in the printed status; borrowed until the next verb, and only with a status */
+	const struct disk_paths *disks;
 	char detail[DETAIL_BYTES]; /* the value of detail= in the printed status */
 	/* the verb's last human-readable line, or another description of the failure, or "" */
 	char reason[DETAIL_BYTES];

@@ -11,7 +11,7 @@
 
 #include "config/text.h"
 
-static const char REPLICA[] = "replica.";
+static const char REPLICA[] = "replica.", DISK[] = "disk.";
 
 static uint8_t find_node(const struct setup *setup, const char *name, size_t length)
 {
@@ -222,6 +222,9 @@ static void read_line(struct status_reader *reader, bool is_whole)
 	*value++ = '\0';
 	if (strncmp(name, REPLICA, strlen(REPLICA)) == 0)
 		read_replica(reader, name + strlen(REPLICA), value, is_whole);
+	/* A path that cannot be watched is no reason to distrust the positions. */
+	if (strncmp(name, DISK, strlen(DISK)) == 0 && is_whole)
+		(void)disk_paths_add(&reader->disks, ROLE_STORES, value);
 	for (unsigned i = 0; i < sizeof keys / sizeof *keys; i++) {
 		if (strcmp(name, keys[i].name) != 0)
 			continue;

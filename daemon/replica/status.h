@@ -8,6 +8,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "daemon/readiness/disks/paths.h"
 #include "proto/base/error.h"
 #include "proto/base/setup.h"
 #include "proto/state/copy_state.h"
@@ -23,9 +24,10 @@ struct status_reader {
 	bool fails_to_archive;            /* the driver has printed archiving-fails=yes */
 	bool can_reside;                  /* the driver has printed resident=yes */
 	uint64_t process;                 /* the value of process=; 0 if the driver names none */
-	uint64_t max_nodes; /* the value of max-nodes=; 0 if the driver names no limit */
-	struct error error; /* the first parse error; CODE_OK if there is none */
-	uint32_t seen;      /* one bit for each key seen so far */
+	uint64_t max_nodes;      /* the value of max-nodes=; 0 if the driver names no limit */
+	struct disk_paths disks; /* the values of the keys disk.NAME */
+	struct error error;      /* the first parse error; CODE_OK if there is none */
+	uint32_t seen;           /* one bit for each key seen so far */
 	/* the length of the current line; beyond the size of `line` if it is too long */
 	size_t length;
 	char line[STATUS_LINE_BYTES];

@@ -12,6 +12,7 @@
 #include "daemon/base/json.h"
 #include "daemon/status/sections.h"
 #include "daemon/status/status.h"
+#include "proto/state/peers.h"
 #include "proto/voters/membership.h"
 #include "proto/witness/claimants.h"
 #include "proto/witness/passive.h"
@@ -331,9 +332,38 @@ static void add_reported(const struct status_health *health, const struct status
 		              finding);
 }
 
+/* A sick file system fails clients on the owner, and takes a node away elsewhere. */
+static void add_disks(const struct status_health *health, const struct status_sources *from,
+                      uint8_t r, uint8_t node, struct instant now)
+{
+	const struct member *m = from->member;
+	const bool is_self = node == m->setup->self;
+	const char *role = m->setup->roles[r].name, *name = m->setup->members[node].name;
+	const char *sick = status_condition(from, r, node, CONDITION_DISK_SICK, now);
+	const char *weak = status_condition(from, r, node, CONDITION_DISK_WEAK, now);
+	const char *low = status_condition(from, r, node, CONDITION_DISK_LOW, now);
+	const enum claim_state claim =
+	    is_self ? m->roles[r].claim.state : m->peers[node].roles[r].report.claim;
+
+	if (!is_self && !peer_is_heard(m, node, now))
+		return;
+	if (sick[0] != '\0')
+		json_sentence(claim >= CLAIM_HOLDING ? health->problems : health->risks,
+		              "%s: on %s, %s", role, name, sick);
+	else if (weak[0] != '\0')
+		json_sentence(health->risks, "%s: on %s, %s", role, name, weak);
+	else if (low[0] != '\0')
+		json_sentence(health->warnings, "%s: on %s, %s", role, name, low);
+}
+
 void status_faults(const struct status_health *health, const struct status_sources *from,
                    struct instant now)
 {
+	const struct setup *setup = &from->config->setup;
+
+	for (uint8_t r = 0; r < setup->role_count; r++)
+		for (uint8_t i = 0; i < setup->roles[r].node_count; i++)
+			add_disks(health, from, r, setup->roles[r].nodes[i], now);
 	add_own(health, from, now);
 	for (uint8_t i = 0; i < from->config->setup.member_count; i++)
 		add_reported(health, from, i, now);

@@ -32,6 +32,8 @@ static const char *find_detail(const void *context, uint8_t role, enum cause_cod
 
 	if (code == CAUSE_FAILED)
 		return known->failure;
+	if (code == CAUSE_DISK)
+		return host_role_text(known, CONDITION_DISK_SICK);
 	return code == CAUSE_PENALTY ? host_role_text(known, CONDITION_PENALTY)
 	                             : host_role_bar(known, 0);
 }

@@ -561,6 +561,7 @@ static void started(void *context, uint8_t role, uint64_t epoch)
 	daemon->roles[role].is_up = true;
 	unfencer_started(daemon->unfencer, role);
 	tickler_started(daemon->tickler, role);
+	disk_watcher_started(daemon->disks, role);
 	resources_step(daemon, EVENT_STARTED, role, epoch);
 	refresh_maintenance(daemon, role);
 }
@@ -777,7 +778,8 @@ enum code events_open_copies(struct daemon *daemon, struct error *error)
 	    .net = daemon->net,
 	    .admission = &daemon->admission,
 	    .replicated = &replicated_ops,
-	    .hooks = {daemon, copy_heard, is_copy_maintained, changed, events_fitness},
+	    .hooks = {daemon, copy_heard, is_copy_maintained, changed, events_fitness,
+	              conditions_learn_disks},
 	};
 
 	return copies_open(&daemon->copies, &settings, error);

@@ -41,6 +41,7 @@
  *   │  ├─ notifier             runs the commands of `notify`
  *   │  ├─ states               and those of `notify_state`
  *   │  ├─ self_check           what `check` finds here now
+ *   │  ├─ disks                whether the file systems of the roles work
  *   │  ├─ standby              watches and stops what other nodes own; whether it is installed
  *   │  ├─ address_use          whether the addresses of roles that are down are free
  *   │  ├─ client_watch         whether clients can reach this node, and the owners
@@ -78,6 +79,7 @@
 #include "daemon/peers/resource_reports.h"
 #include "daemon/peers/udp/net.h"
 #include "daemon/platform/loop.h"
+#include "daemon/readiness/disks/watcher.h"
 #include "daemon/readiness/host_role.h"
 #include "daemon/readiness/hosts.h"
 #include "daemon/readiness/match/matcher.h"
@@ -192,6 +194,7 @@ struct daemon {
 	struct notifier *notifier; /* owned; NULL if no `notify` command is configured */
 	struct states *states;     /* NULL if no role of this node has notify_state */
 	struct self_check self_check;
+	struct disk_watcher *disks; /* owned; NULL if no role of this node names a path */
 	struct standby *standby;
 	struct address_use *address_use; /* owned; NULL if no role of this node has an address */
 	struct client_watch *client_watch; /* likewise */
@@ -288,6 +291,9 @@ bool conditions_store(struct daemon *daemon, uint8_t role, const struct conditio
 bool conditions_weigh(struct daemon *daemon, uint8_t role);
 /* Posts all conditions in the bulletin. Called for each heartbeat. */
 void conditions_post(struct daemon *daemon, struct instant now);
+enum code conditions_open_disks(struct daemon *daemon, struct error *error);
+/* Passes the paths of a role's replicated data to the disk watcher; `context` is the daemon. */
+void conditions_learn_disks(void *context, uint8_t role, const struct disk_paths *paths);
 
 /* --- wiring.c */
 

@@ -341,7 +341,7 @@ static enum code open_news(struct daemon *daemon, struct error *error)
 	return matcher_open(&daemon->matcher, &matcher, error);
 }
 
-static enum code open_yield_record(struct daemon *daemon, struct error *error)
+static enum code open_yield_record(struct daemon *daemon, struct error *)
 {
 	const struct yield_record_settings settings = {
 	    .config = &daemon->config,
@@ -353,7 +353,6 @@ static enum code open_yield_record(struct daemon *daemon, struct error *error)
 	    .fitness = events_fitness,
 	};
 
-	(void)error;
 	yield_record_open(&daemon->yield_record, &settings, platform_now());
 	return CODE_OK;
 }
@@ -697,6 +696,7 @@ enum code wiring_open(struct daemon *daemon, enum wiring_phase phase, struct err
 	    {AFTER_RUNNER, open_notifier},
 	    {AFTER_RUNNER, open_states},
 	    {AFTER_RUNNER, open_self_check},
+	    {AFTER_RUNNER, conditions_open_disks},
 	    {AFTER_RUNNER, addresses_open},
 	    {AFTER_RUNNER, open_rehearsals},
 	    {AFTER_RUNNER, open_suspension},
@@ -715,9 +715,8 @@ enum code wiring_open(struct daemon *daemon, enum wiring_phase phase, struct err
 	return code;
 }
 
-static void one_closed(void *context)
+static void one_closed(void *)
 {
-	(void)context;
 }
 
 /* Runs the event loop until all handles are closed; a late signal may stop the loop before that. */
@@ -752,6 +751,8 @@ void wiring_close(struct daemon *daemon)
 	suspension_close(&daemon->suspension);
 	rehearsals_close(&daemon->rehearsals);
 	self_check_close(&daemon->self_check);
+	disk_watcher_close(daemon->disks);
+	daemon->disks = NULL;
 	standby_close(daemon->standby);
 	daemon->standby = NULL;
 	addresses_close(daemon);

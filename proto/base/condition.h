@@ -75,6 +75,9 @@ enum condition_code {
 	CONDITION_PROBLEM,
 	CONDITION_RISK,
 	CONDITION_FINDING,
+	CONDITION_DISK_SICK,
+	CONDITION_DISK_WEAK,
+	CONDITION_DISK_LOW,
 
 	CONDITION_CODES
 };
@@ -180,6 +183,11 @@ static const struct condition_row CONDITION_TABLE[CONDITION_CODES] = {
                              .text = "a resource that has left the role does not stop"},
     [CONDITION_OWNER_FENCED] = {"owner-fenced", WARNS,
                                 .text = "the owner cannot restore its access to the storage"},
+    [CONDITION_DISK_SICK] = {"disk-sick", BARS, "a file system of the role does not work",
+                             .traits = TRAIT_PREDICTS},
+    [CONDITION_DISK_WEAK] = {"disk-weak", WARNS,
+                             .text = "a file system of the role is slow or nearly full"},
+    [CONDITION_DISK_LOW] = {"disk-low", WARNS, .text = "a file system of the role is filling up"},
     /* The next three are about a member, not about one of its roles. */
     [CONDITION_PROBLEM] = {"problem", WARNS,
                            .text = "only the member sees a fault that makes the cluster unhealthy"},

@@ -43,6 +43,7 @@ static const struct cause_row rows[CAUSE_CODES] = {
     [CAUSE_RESOURCE_FAILED] = {"interrupted", ORIGIN_INTERRUPTION, false, nullptr},
     [CAUSE_STOPPED_BY_HAND] = {"stopped-by-hand", ORIGIN_INTERRUPTION, false, nullptr},
     [CAUSE_RELOADED] = {"reloaded", ORIGIN_INTERRUPTION, false, nullptr},
+    [CAUSE_DISK] = {"disk", ORIGIN_RELEASE, false, nullptr},
 };
 
 const struct cause_row *cause_row(enum cause_code code)

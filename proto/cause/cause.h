@@ -50,8 +50,10 @@ enum cause_code {
 	CAUSE_RESOURCE_FAILED,
 	CAUSE_STOPPED_BY_HAND,
 	CAUSE_RELOADED,
+	/* The owner released the role because a file system was hung, full or broken. */
+	CAUSE_DISK,
 };
-enum { CAUSE_CODES = CAUSE_RELOADED + 1 };
+enum { CAUSE_CODES = CAUSE_DISK + 1 };
 
 /* Who knows a cause, and how. Of two records about the same change, the later origin wins. */
 enum cause_origin {

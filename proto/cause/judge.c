@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "proto/base/quorum.h"
+#include "proto/policy/disk_health.h"
 #include "proto/policy/scheduler.h"
 #include "proto/state/peers.h"
 #include "proto/state/voter_set.h"
@@ -164,6 +165,7 @@ static enum cause_code code_of_release(const struct causes *causes, uint8_t r,
 	    [RELEASE_NETWORK] = CAUSE_NETWORK_LOST,
 	    [RELEASE_CONSTRAINT] = CAUSE_CONSTRAINT,
 	    [RELEASE_PENALTY] = CAUSE_PENALTY,
+	    [RELEASE_DISK] = CAUSE_DISK,
 	};
 	const struct member *m = causes->member;
 	const enum cause_code code = codes[decision->detail];
@@ -199,6 +201,7 @@ static void record_release(struct causes *causes, uint8_t r, const struct decisi
 	    [CAUSE_SHUTDOWN] = {"the daemon on ", " was shut down"},
 	    [CAUSE_CRASH_LOOP] = {"the daemon on ", " kept crashing"},
 	    [CAUSE_UNFIT] = {"", " cannot run the role"},
+	    [CAUSE_DISK] = {"a disk failed on ", ""},
 	    [CAUSE_NOT_STARTED] = {"", " acquired the role, but did not start it"},
 	    [CAUSE_NETWORK_LOST] = {"no heartbeats from ",
 	                            " arrived on the network of the role's address"},
@@ -220,6 +223,8 @@ static void record_release(struct causes *causes, uint8_t r, const struct decisi
 		             plain[code].after);
 	if (code == CAUSE_UNFIT || code == CAUSE_NOT_STARTED)
 		add_detail(causes, &cause, r);
+	else if (code == CAUSE_DISK)
+		add_detail(causes, &cause, disk_health_sick_role(causes->member, r));
 	(void)causes_add(causes, &cause);
 }
 

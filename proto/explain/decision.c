@@ -63,6 +63,7 @@ static const char *release_text(uint8_t reason)
 	    [RELEASE_RETIRED] = "the configuration no longer lets this node own the role",
 	    [RELEASE_CONSTRAINT] = "a constraint with another role does not allow this role here",
 	    [RELEASE_PENALTY] = "another node has a lower penalty for failing probes",
+	    [RELEASE_DISK] = "a file system of the role does not work on this node",
 	};
 	return reason < RELEASE_REASONS ? texts[reason] : "?";
 }

@@ -202,8 +202,9 @@ enum release_reason {
 	RELEASE_NETWORK,    /* clients cannot reach this node; see client_path.c */
 	RELEASE_CONSTRAINT, /* another role is in the way; decision.constraint says which */
 	RELEASE_PENALTY,    /* another node has a lower penalty */
+	RELEASE_DISK,       /* a file system of the role is sick; see disk_health.c */
 };
-enum { RELEASE_REASONS = RELEASE_PENALTY + 1 };
+enum { RELEASE_REASONS = RELEASE_DISK + 1 };
 
 /* What keeps this node from requesting votes for a role. The first obstacle that applies counts. */
 enum obstacle {

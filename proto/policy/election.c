@@ -11,6 +11,7 @@
 #include "proto/base/backoff.h"
 #include "proto/lease/claim.h"
 #include "proto/policy/candidacy.h"
+#include "proto/policy/disk_health.h"
 #include "proto/policy/failback.h"
 #include "proto/policy/fitness.h"
 #include "proto/policy/flapping.h"
@@ -113,6 +114,7 @@ static void begin_release(struct step *step, uint8_t r, enum release_reason reas
 	if (!claim_release(step, r, reason, successor))
 		return;
 	role->claim.policy.placed = false;
+	role->claim.policy.kills = disk_health_kills(m, r);
 	step_log(step, (struct decision){.kind = DECISION_RELEASING,
 	                                 .role = role->id,
 	                                 .epoch = role->claim.epoch,
@@ -269,6 +271,7 @@ static void take(struct step *step, uint8_t r)
 	flapping_see_owner(step, r, m->self_id);
 	role->claim.policy.cause = start_cause(m, r);
 	role->claim.policy.previous = role->last_owner;
+	role->claim.policy.kills = false;
 	claim_acquire(step, r);
 }
 
@@ -403,6 +406,8 @@ static void holding_update(struct step *step, uint8_t r)
 		release_to_best(step, r, RELEASE_CONSTRAINT);
 	else if (role->record.wanted == WANTED_STOPPED && !role->operation.active)
 		election_release(step, r, RELEASE_STOP, 0);
+	else if ((better = disk_health_target(step, r)) != NO_MEMBER)
+		election_release(step, r, RELEASE_DISK, m->setup->members[better].id);
 	else if ((better = failback_follower_node(step, r, &follower)) != NO_MEMBER)
 		begin_release(step, r, RELEASE_CONSTRAINT, m->setup->members[better].id, NO_MEMBER,
 		              (struct constraint){CONSTRAINT_INFLUENCE, follower});

@@ -38,7 +38,7 @@ struct effect {
 		struct {
 			uint8_t role; /* index in setup.roles */
 			uint64_t epoch;
-			/* for EFFECT_RELEASE: the lease is over, so kill the resources */
+			/* for EFFECT_RELEASE: kill the resources, as when the lease is over */
 			bool forced;
 			/* for a forced release: the time to bring everything down */
 			struct span limit;

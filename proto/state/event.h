@@ -47,6 +47,7 @@ enum event_kind {
 	EVENT_RELEASE, /* how long this host needs to stop the role after its lease has expired */
 	EVENT_REACH,   /* which nodes reach clients of the role that this node does not reach */
 	EVENT_SIDE, /* how this node stands on the clients' networks while its partner is silent */
+	EVENT_DISKS,   /* the state of the file systems that a role uses on this host */
 };
 
 enum { PENALTY_WHY_BYTES = 128 };
@@ -115,6 +116,10 @@ struct event {
 			uint16_t better; /* a bit for each index in setup.members */
 		} reach;
 		enum side side;
+		struct {
+			uint8_t role;
+			struct role_disks found;
+		} disks;
 		bool is_stray;
 		bool has_watchdog;
 		uint64_t gates;     /* a bit for each index in setup.roles */

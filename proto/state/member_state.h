@@ -144,6 +144,7 @@ struct claim_policy {
 	enum maintained maintained;
 	struct instant maintained_until; /* the end of MAINTAINED_ROLE; for display */
 	bool failure_due; /* the resources have failed, and the release is deferred */
+	bool kills;       /* the release does not wait for an orderly stop; see disk_health.c */
 	bool deferral_noted;
 	bool is_resumed; /* the claim is from an earlier incarnation, and older than `since` */
 };
@@ -226,8 +227,9 @@ struct role {
 	enum role_phase phase;
 	struct span release; /* the release that the role needs on this host; see EVENT_RELEASE */
 	enum condition_effect
-	    host_effect;  /* the effect of the host's conditions; see EVENT_FITNESS */
-	uint16_t penalty; /* this node's probe penalty; see EVENT_PENALTY */
+	    host_effect;         /* the effect of the host's conditions; see EVENT_FITNESS */
+	uint16_t penalty;        /* this node's probe penalty; see EVENT_PENALTY */
+	struct role_disks disks; /* see EVENT_DISKS */
 	struct ranking ranking;
 	struct influence influence;
 	struct read_only read_only;
@@ -346,6 +348,7 @@ struct member {
 	bool disk_fails, witness_fails; /* write failures, as EVENT_WRITES reported them */
 	bool lacks_guard;               /* the guard has died, as EVENT_WRITES reported */
 	struct instant votes_lacked_at; /* when a majority was last out of reach; readiness.c */
+	bool reports_disks;             /* there has been an EVENT_DISKS */
 	bool quorum_seen;
 	uint8_t dead_paths; /* the set of paths on which no member is heard; see silent_paths.c */
 	struct instant paths_changed_at; /* when an unlogged change of paths began, or never */

@@ -157,6 +157,8 @@ struct peer {
 	uint8_t hears[MEMBERS_MAX];
 	struct readiness_report readiness; /* also kept for this member itself */
 	uint16_t votes; /* the members whose votes the peer can get (not in readiness.lacks) */
+	struct disk_report disks;   /* also kept for this member itself */
+	struct instant disks_after; /* the peer made that report after this time */
 	struct fencing fencing;
 	struct status_query status;
 	struct lag lag;

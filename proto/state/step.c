@@ -74,6 +74,7 @@ const char *release_word(enum release_reason reason)
 	    [RELEASE_NETWORK] = "network-lost",
 	    [RELEASE_CONSTRAINT] = "constraint",
 	    [RELEASE_PENALTY] = "penalty",
+	    [RELEASE_DISK] = "disk",
 	};
 	assert((unsigned)reason < RELEASE_REASONS);
 	return words[reason];
@@ -112,7 +113,7 @@ void step_release(struct step *step, uint8_t role)
 	struct effect *effect = add(step, EFFECT_RELEASE);
 	effect->as.resources.role = role;
 	effect->as.resources.epoch = claim->epoch;
-	effect->as.resources.forced = claim->forced;
+	effect->as.resources.forced = claim->forced || claim->policy.kills;
 	effect->as.resources.limit = claim->release_limit;
 	effect->as.resources.cause = cause_of_release(claim);
 	effect->as.resources.previous = member_index(step->m, claim->policy.previous);

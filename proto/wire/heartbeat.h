@@ -10,6 +10,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/condition.h"
+#include "proto/base/disk_state.h"
 #include "proto/base/error.h"
 #include "proto/base/generation.h"
 #include "proto/base/limits.h"
@@ -277,6 +278,8 @@ struct heartbeat {
 	struct disarm_report disarm;
 	struct dropout_report dropouts;
 	struct drain reminder;
+	bool has_disks; /* only on a page with a roles_id */
+	struct disk_report disks;
 
 	/* The sender's lease clock when this page was made, in whole microseconds; it counts from
 	 * any moment that is the same for one incarnation. */

@@ -75,3 +75,7 @@ void wire_put_releases(struct writer *writer, const struct heartbeat *page);
 enum code wire_get_releases(struct reader *reader, struct heartbeat *page, struct error *error);
 /* Returns the release for the section of the timing. */
 struct span wire_longest_release(const struct heartbeat *page);
+
+bool wire_has_disks(const struct heartbeat *page);
+void wire_put_disks(struct writer *writer, const struct heartbeat *page);
+enum code wire_get_disks(struct reader *reader, struct heartbeat *page, struct error *error);

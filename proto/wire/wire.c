@@ -572,6 +572,7 @@ static const struct section {
     {30, STATEMENT, false, "reminder", wire_has_reminder, wire_put_reminder, wire_get_reminder},
     {13, STATEMENT, false, "brief", has_list, wire_put_brief, wire_get_brief},
     {16, STATEMENT, false, "releases", wire_has_releases, wire_put_releases, wire_get_releases},
+    {25, STATEMENT, false, "disks", wire_has_disks, wire_put_disks, wire_get_disks},
     {15, STATEMENT, false, "generation", has_generation, put_generation, get_generation},
     {11, REPORTS, false, "host", has_host, wire_put_host, wire_get_host},
     {21, REPORTS, false, "conditions", has_conditions, wire_put_conditions, wire_get_conditions},

@@ -163,6 +163,7 @@ static const struct edit {
      DEFINITION},
     {SECTION_RESOURCE, "probe_delay", "[resource web]", "[resource web]\nprobe_delay = 2s",
      DEFINITION},
+    {SECTION_RESOURCE, "disks", "[resource app]", "[resource app]\ndisks = /srv", DEFINITION},
     {SECTION_RESOURCE, "ready_delay", "[resource app]", "[resource app]\nready_delay = 2s",
      DEFINITION},
     {SECTION_RESOURCE, "probe_rise", "[resource web]", "[resource web]\nprobe_rise = 2",

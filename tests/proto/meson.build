@@ -24,6 +24,7 @@ proto_tests = [
   'counters',
   'decision_word',
   'disarm',
+  'disk_health',
   'election',
   'envelope',
   'epochs',

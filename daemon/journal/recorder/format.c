@@ -387,6 +387,16 @@ static void pack_side(struct codec *codec, struct entry_history *history, struct
 	entry->event.as.side = (enum side)side;
 }
 
+static void pack_disks(struct codec *codec, struct entry_history *, struct entry *entry)
+{
+	struct role_disks *found = &entry->event.as.disks.found;
+
+	pack_role(codec, &entry->event.as.disks.role);
+	found->state = (enum disk_state)pack_number(codec, found->state, DISKS_HUNG);
+	varint_i64(codec, &found->since.ns);
+	codec->has_failed |= found->since.ns < 0 || found->since.ns > CLOCK_MAX_NS;
+}
+
 static void pack_copy(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
 	struct copy_status *status = &history->copy;
@@ -452,6 +462,7 @@ static pack_event *const events[] = {
     [EVENT_WRITES] = pack_writes,       [EVENT_PENALTY] = pack_penalty,
     [EVENT_COPY] = pack_copy,           [EVENT_RELEASE] = pack_release,
     [EVENT_REACH] = pack_reach,         [EVENT_SIDE] = pack_side,
+    [EVENT_DISKS] = pack_disks,
 };
 enum { EVENT_KINDS = sizeof events / sizeof events[0] };
 

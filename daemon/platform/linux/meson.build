@@ -7,6 +7,7 @@ platform_sources = files(
   '../watchdog_pace.c',
   'clock.c',
   'console.c',
+  'disks.c',
   'exposure.c',
   'files.c',
   'firmware.c',
@@ -86,7 +87,7 @@ if get_option('static')
   endforeach
 else
   platform_sources += files('service/systemd_bus.c', 'service/service_manager.c',
-    'service/unit_stop.c')
+    'service/unit_paths.c', 'service/unit_stop.c')
   platform_dependencies += dependency('libsystemd').partial_dependency(compile_args: true,
     includes: true)
 endif

@@ -9,6 +9,7 @@ platform_sources = files(
   'clock.c',
   'console.c',
   'directory_check.c',
+  'disks.c',
   'file_names.c',
   'files.c',
   'firmware.c',

@@ -32,7 +32,6 @@ static const char SYSTEMD[] = "org.freedesktop.systemd1";
 static const char MANAGER_PATH[] = "/org/freedesktop/systemd1";
 static const char MANAGER[] = "org.freedesktop.systemd1.Manager";
 static const char PROPERTIES[] = "org.freedesktop.DBus.Properties";
-static const char DIRECT[] = "unix:path=/run/systemd/private";
 
 /* The timeout for systemd's replies. They take milliseconds, but 25 s if systemd consults polkit
  * and polkit hangs. */
@@ -234,24 +233,13 @@ static enum code refuse(const struct service_manager *manager, const sd_bus_erro
 
 /* --- the connection */
 
-static int connect_directly(const struct sd_bus_api *api, sd_bus **bus)
-{
-	int result = api->new(bus);
-	if (result >= 0)
-		result = api->set_address(*bus, DIRECT);
-	if (result >= 0)
-		result = api->start(*bus);
-	if (result < 0)
-		*bus = api->unref(*bus);
-	return result;
-}
-
 static int connect_manager(struct service_manager *manager)
 {
-	if (geteuid() == 0 && connect_directly(&manager->api, &manager->bus) >= 0)
-		return 0;
-	manager->sender = SYSTEMD;
-	return manager->api.open_system(&manager->bus);
+	bool is_direct;
+	const int result = systemd_connect(&manager->api, &manager->bus, &is_direct);
+	if (!is_direct)
+		manager->sender = SYSTEMD;
+	return result;
 }
 
 static int load(struct service_manager *manager, sd_bus_error *refusal)

@@ -9,6 +9,8 @@
 
 #include <stddef.h>
 
+#include "daemon/platform/disks.h"
+
 static enum code absent(struct error *error)
 {
 	return error_set(
@@ -105,3 +107,10 @@ bool service_set_parameters(struct service_manager *manager, const char *const *
 }
 
 const struct span SERVICE_DOWN_GRACE = {24 * 3600 * 1000000000LL};
+
+const bool SERVICES_NAME_PATHS = false;
+
+enum code platform_service_paths(const char *, disk_path_found *, void *, struct error *error)
+{
+	return absent(error);
+}

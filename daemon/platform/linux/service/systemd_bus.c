@@ -13,6 +13,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "daemon/platform/library.h"
 
@@ -62,6 +63,24 @@ enum code sd_bus_api_load(struct sd_bus_api *api, struct error *error)
 static const char SYSTEMD[] = "org.freedesktop.systemd1";
 static const char PROPERTIES[] = "org.freedesktop.DBus.Properties";
 static const char UNITS_PATH[] = "/org/freedesktop/systemd1/unit";
+
+static int connect_directly(const struct sd_bus_api *api, sd_bus **bus)
+{
+	int result = api->new(bus);
+	if (result >= 0)
+		result = api->set_address(*bus, "unix:path=/run/systemd/private");
+	if (result >= 0)
+		result = api->start(*bus);
+	if (result < 0)
+		*bus = api->unref(*bus);
+	return result;
+}
+
+int systemd_connect(const struct sd_bus_api *api, sd_bus **bus, bool *is_direct)
+{
+	*is_direct = geteuid() == 0 && connect_directly(api, bus) >= 0;
+	return *is_direct ? 0 : api->open_system(bus);
+}
 
 static const struct property {
 	const char *name;

@@ -51,6 +51,10 @@ struct sd_bus_api {
 /* Loads libsystemd. Returns CODE_UNSUPPORTED if this host does not have it. */
 enum code sd_bus_api_load(struct sd_bus_api *api, struct error *error);
 
+/* Connects to systemd: directly for root, otherwise through the system bus. Returns a negative
+ * errno on failure. */
+int systemd_connect(const struct sd_bus_api *api, sd_bus **bus, bool *is_direct);
+
 /* Requests a job that runs the unit's ExecStop= commands, given the unit's reply to GetAll. *reply
  * has the job's path, as for StartUnit. Blocks, and returns a negative errno on failure, which is
  * ENODATA if there is no command. For `is_sweep`, see ORDER_SWEEP. */

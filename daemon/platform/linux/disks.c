@@ -1,0 +1,272 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Probes a file system with a chown(2) that names neither owner nor group, and an fsync(2). That
+ * changes only the ctime of a directory, but it waits for a frozen file system, fails on a
+ * read-only one, and makes the journal write to the device. Unlike a temporary file, it needs no
+ * space and no permission, causes no inotify event of a change, and does not prevent a remount.
+ */
+#include "daemon/platform/disks.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
+
+#include "config/sizes.h"
+
+constexpr size_t BLOCK_BYTES = 4'096;
+constexpr int DIRECTORY_FLAGS = O_RDONLY | O_DIRECTORY | O_CLOEXEC;
+
+/* Other errors say something about the path or about this process, not about the file system. */
+static void note_error(struct disk_sample *sample, int number)
+{
+	static const int faults[] = {EIO,       ESTALE,    ENOTCONN,  EUCLEAN,
+	                             EREMOTEIO, ETIMEDOUT, EHOSTDOWN, EBADMSG};
+
+	if (number == EROFS && (sample->traits & SAMPLE_CONFINED) == 0)
+		sample->traits |= SAMPLE_READ_ONLY;
+	for (size_t i = 0; i < sizeof faults / sizeof *faults; i++) {
+		if (number == faults[i]) {
+			sample->traits |= SAMPLE_FAILS;
+			sample->error = -number;
+		}
+	}
+}
+
+/* --- a block device */
+
+static void probe_device(const char *path, bool syncs, struct disk_sample *sample)
+{
+	alignas(BLOCK_BYTES) char block[BLOCK_BYTES];
+	const int device = open(path, O_RDONLY | O_DIRECT | O_CLOEXEC);
+
+	if (device < 0) {
+		note_error(sample, errno);
+		return;
+	}
+	sample->traits |= SAMPLE_EXISTS | SAMPLE_DEVICE;
+	if (syncs && pread(device, block, sizeof block, 0) < 0) {
+		sample->traits &= ~(unsigned)SAMPLE_EXISTS;
+		note_error(sample, errno);
+	}
+	(void)close(device);
+}
+
+/* --- a file system */
+
+struct mount_facts {
+	bool is_read_only; /* the file system itself, not only one mount of it */
+	dev_t source;      /* its block device, or 0 */
+};
+
+/* `fields` is the end of a line of mountinfo: the type, the source and the options. */
+static struct mount_facts read_mount(char *fields)
+{
+	char *rest = nullptr;
+	struct stat facts;
+
+	(void)strtok_r(fields, " ", &rest);
+	const char *source = strtok_r(nullptr, " ", &rest);
+	const char *options = strtok_r(nullptr, " ", &rest);
+
+	if (source == nullptr || options == nullptr)
+		return (struct mount_facts){};
+	const bool is_device = strncmp(source, "/dev/", strlen("/dev/")) == 0 &&
+	                       stat(source, &facts) == 0 && S_ISBLK(facts.st_mode);
+
+	return (struct mount_facts){strncmp(options, "ro", 2) == 0 ||
+	                                strstr(options, ",emergency_ro") != nullptr,
+	                            is_device ? facts.st_rdev : 0};
+}
+
+static struct mount_facts find_mount(const struct statx *facts)
+{
+	struct mount_facts found = {};
+	char wanted[32];
+	char *line = nullptr;
+	size_t size = 0;
+	/* The subvolumes of Btrfs have device numbers that mountinfo does not list. */
+	const bool has_id = (facts->stx_mask & STATX_MNT_ID) != 0;
+	FILE *mounts = fopen("/proc/self/mountinfo", "re");
+
+	if (mounts == nullptr)
+		return found;
+	if (has_id)
+		(void)snprintf(wanted, sizeof wanted, "%" PRIu64 " ", (uint64_t)facts->stx_mnt_id);
+	else
+		(void)snprintf(wanted, sizeof wanted, " %u:%u /", facts->stx_dev_major,
+		               facts->stx_dev_minor);
+	while (getline(&line, &size, mounts) > 0) {
+		const char *at = strstr(line, wanted);
+		char *fields = strstr(line, " - ");
+
+		if (at != nullptr && (!has_id || at == line) && fields != nullptr) {
+			found = read_mount(fields + strlen(" - "));
+			break;
+		}
+	}
+	free(line);
+	(void)fclose(mounts);
+	return found;
+}
+
+static bool is_read_only(int directory)
+{
+	struct statvfs facts;
+
+	return fstatvfs(directory, &facts) != 0 || (facts.f_flag & ST_RDONLY) != 0;
+}
+
+/* Replaces the directory by the highest one of its file system that can be opened and is writable,
+ * so that not even a ctime changes among the role's files. */
+static int climb(int directory)
+{
+	struct stat here, above;
+
+	while (fstat(directory, &here) == 0 && fstatat(directory, "..", &above, 0) == 0 &&
+	       above.st_dev == here.st_dev && above.st_ino != here.st_ino) {
+		const int parent = openat(directory, "..", DIRECTORY_FLAGS);
+
+		if (parent < 0)
+			break;
+		const bool is_usable = !is_read_only(parent);
+
+		(void)close(is_usable ? directory : parent);
+		if (!is_usable)
+			break;
+		directory = parent;
+	}
+	return directory;
+}
+
+/* A read-only mount, such as a sandbox has, still waits for a frozen file system, and for the
+ * device's cache. */
+static void synchronize(const char *path, struct disk_sample *sample)
+{
+	int directory = open(path, DIRECTORY_FLAGS);
+
+	if (directory < 0) {
+		if (chown(path, (uid_t)-1, (gid_t)-1) != 0)
+			note_error(sample, errno);
+		return;
+	}
+	directory = climb(directory);
+	if (fchown(directory, (uid_t)-1, (gid_t)-1) != 0)
+		note_error(sample, errno);
+	if (fsync(directory) != 0)
+		note_error(sample, errno);
+	(void)close(directory);
+}
+
+static bool is_mount_point(const char *path, const struct statx *facts, dev_t device)
+{
+	char parent[CONFIG_PATH_BYTES + sizeof "/.."];
+	struct stat above;
+
+	if ((facts->stx_attributes_mask & STATX_ATTR_MOUNT_ROOT) != 0)
+		return (facts->stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0;
+	(void)snprintf(parent, sizeof parent, "%s/..", path);
+	return stat(parent, &above) == 0 && above.st_dev != device;
+}
+
+static void probe_directory(const char *path, const struct statx *facts, bool syncs,
+                            struct disk_sample *sample)
+{
+	struct statvfs room;
+	struct stat root;
+
+	if (statvfs(path, &room) != 0) {
+		note_error(sample, errno);
+		return;
+	}
+	const bool is_closed = (room.f_flag & ST_RDONLY) != 0;
+	const struct mount_facts mount =
+	    is_closed || facts->stx_dev_major == 0 ? find_mount(facts) : (struct mount_facts){};
+
+	sample->traits |= SAMPLE_EXISTS;
+	sample->block_device = facts->stx_dev_major != 0 ? sample->file_system : mount.source;
+	sample->bytes = (struct disk_room){(uint64_t)room.f_bavail * room.f_frsize,
+	                                   (uint64_t)room.f_blocks * room.f_frsize};
+	sample->inodes = (struct disk_room){room.f_favail, room.f_files};
+	if (is_closed)
+		sample->traits |= mount.is_read_only ? SAMPLE_READ_ONLY : SAMPLE_CONFINED;
+	if (is_mount_point(path, facts, sample->file_system))
+		sample->traits |= SAMPLE_MOUNT_POINT;
+	if (stat("/", &root) == 0 && root.st_dev == sample->file_system)
+		sample->traits |= SAMPLE_SYSTEM;
+	if (access(path, W_OK) == 0)
+		sample->traits |= SAMPLE_WRITABLE;
+	if (syncs)
+		synchronize(path, sample);
+}
+
+static bool examine(const char *path, struct statx *facts, struct disk_sample *sample)
+{
+	if (statx(AT_FDCWD, path, AT_NO_AUTOMOUNT, STATX_TYPE | STATX_MNT_ID, facts) == 0)
+		return true;
+	note_error(sample, errno);
+	return false;
+}
+
+struct disk_sample platform_disk_probe(const char *path, bool syncs)
+{
+	struct disk_sample sample = {};
+	char directory[CONFIG_PATH_BYTES];
+	struct statx facts;
+
+	if (!examine(path, &facts, &sample))
+		return sample;
+	if (S_ISBLK(facts.stx_mode)) {
+		sample.block_device = makedev(facts.stx_rdev_major, facts.stx_rdev_minor);
+		sample.file_system = sample.block_device;
+		probe_device(path, syncs, &sample);
+		return sample;
+	}
+	(void)snprintf(directory, sizeof directory, "%s", path);
+	char *slash = strrchr(directory, '/');
+
+	if (S_ISREG(facts.stx_mode) && slash != nullptr) {
+		slash[1] = '\0';
+		if (!examine(directory, &facts, &sample))
+			return sample;
+	}
+	sample.file_system = makedev(facts.stx_dev_major, facts.stx_dev_minor);
+	if (S_ISDIR(facts.stx_mode))
+		probe_directory(directory, &facts, syncs, &sample);
+	return sample;
+}
+
+/* The kernel's Documentation/block/stat.rst describes the file. */
+bool platform_disk_completions(const struct disk_sample *sample, uint64_t *count)
+{
+	constexpr unsigned READS = 0;
+	constexpr unsigned WRITES = 4;
+	char text[256];
+	uint64_t fields[WRITES + 1];
+
+	if (sample->block_device == 0)
+		return false;
+	(void)snprintf(text, sizeof text, "/sys/dev/block/%u:%u/stat", major(sample->block_device),
+	               minor(sample->block_device));
+	const int file = open(text, O_RDONLY | O_CLOEXEC);
+
+	if (file < 0)
+		return false;
+	const ssize_t length = read(file, text, sizeof text - 1);
+	char *at = text;
+
+	(void)close(file);
+	if (length <= 0)
+		return false;
+	text[length] = '\0';
+	for (unsigned i = 0; i <= WRITES; i++)
+		fields[i] = strtoull(at, &at, 10);
+	*count = fields[WRITES] + ((sample->traits & SAMPLE_DEVICE) != 0 ? fields[READS] : 0);
+	return true;
+}

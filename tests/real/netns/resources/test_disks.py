@@ -1,0 +1,175 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A plain service whose disk hangs, fills up or turns read-only, on the owner, a standby or all."""
+
+import os
+import pathlib
+import time
+
+import pytest
+
+from lab import Role
+from lab.disks import give_disks, why_impossible, why_no_throttle
+
+pytestmark = pytest.mark.skipif(bool(why_impossible()), reason=str(why_impossible()))
+
+HEALTHY, UNHEALTHY, DEGRADED = 0, 3, 6
+#: DISK_VERDICT_MS, and the time in which clients are to be served again.
+VERDICT, BOUND = 10, 15
+FAULTS = {
+    "hang": "is hung",
+    "stop_device": "is hung",
+    "fill": "is full",
+    "make_read_only": "is read-only",
+}
+#: Only a kill ends it, as with a server that writes its state when it is asked to stop.
+STUBBORN = "/bin/sh -c 'trap \"\" TERM; exec sleep 1000'"
+
+
+@pytest.fixture
+def data(tmp_path):
+    return tmp_path / "data"
+
+
+def boot(make, data, key="directory", mib=64, **keys):
+    app = {"type": "process", "command": "/bin/sleep 1000", key: data, **keys}
+    cluster = make(roles=[Role("web", resources={"app": app})])
+    disks = give_disks(cluster, data, mib=mib)
+    cluster.boot().wait_up("web", "alpha")
+    return cluster, disks
+
+
+def wait_shown(cluster, code, *sentences, timeout=VERDICT + 2):
+    """Until the status of every member has that exit code and these sentences."""
+
+    def seen():
+        return {name: cluster.command(name, "status")[:2] for name in cluster.running()}
+
+    def is_shown():
+        return all(
+            got == code and all(sentence in " ".join(out.split()) for sentence in sentences)
+            for got, out in seen().values()
+        )
+
+    cluster.wait_for(is_shown, lambda: f"{code} and {sentences} in {seen()}", timeout)
+
+
+def stays(cluster, seconds, node="alpha"):
+    epoch = cluster.status(node).epoch("web")
+    is_kept = cluster.holds_for(seconds, lambda: cluster.owner("web", node) == node)
+    return is_kept and cluster.status(node).epoch("web") == epoch
+
+
+def probers(cluster, name):
+    """The probers of a member, including those that were killed and cannot exit."""
+    found = []
+    for pid in cluster.members[name].host.pids():
+        try:
+            tasks = [task / "cmdline" for task in pathlib.Path(f"/proc/{pid}/task").iterdir()]
+            found += [pid] * any(b"disks\0probe" in task.read_bytes() for task in tasks)
+        except OSError:
+            continue
+    return found
+
+
+@pytest.mark.parametrize("fault", FAULTS)
+def test_the_role_leaves_a_sick_disk(make, data, fault):
+    keys = {"command": STUBBORN} if FAULTS[fault] == "is hung" else {}
+    cluster, disks = boot(make, data, **keys)
+    words = f"the disk of {data} {FAULTS[fault]}"
+    with getattr(disks["alpha"], fault)():
+        cluster.wait_up("web", "beta", timeout=BOUND)
+        wait_shown(cluster, DEGRADED, f"on alpha, {words}")
+        for name in cluster.running():
+            assert words in " ".join(cluster.must(name, "why", "web").split())
+        cause = cluster.status("w1").role("web")["change"]
+        assert (cause["cause"], cause["planned"]) == ("disk", False)
+        assert cluster.command("w1", "move", "web", "alpha")[0] != 0
+    wait_shown(cluster, HEALTHY)
+
+
+@pytest.mark.parametrize("fault", ["hang", "fill", "make_read_only"])
+def test_a_sick_standby_is_shown_and_takes_over_only_as_the_last_node(make, data, fault):
+    cluster, disks = boot(make, data)
+    with getattr(disks["beta"], fault)():
+        wait_shown(cluster, DEGRADED, f"on beta, the disk of {data} {FAULTS[fault]}")
+        assert cluster.command("w1", "move", "web", "beta")[0] != 0
+        assert cluster.owner("web") == "alpha"
+        cluster.power_off("alpha")
+        cluster.wait_up("web", "beta")
+
+
+@pytest.mark.parametrize("fault", ["hang", "fill", "make_read_only"])
+def test_a_fault_of_all_disks_moves_nothing(make, data, fault):
+    cluster, disks = boot(make, data)
+    epoch = cluster.status("alpha").epoch("web")
+    words = f"the disk of {data} {FAULTS[fault]}"
+    with getattr(disks["alpha"], fault)(), getattr(disks["beta"], fault)():
+        wait_shown(cluster, UNHEALTHY, f"on alpha, {words}", f"on beta, {words}")
+        assert stays(cluster, VERDICT)
+    wait_shown(cluster, HEALTHY)
+    assert (cluster.owner("web"), cluster.status("alpha").epoch("web")) == ("alpha", epoch)
+
+
+def test_a_snapshot_moves_nothing_and_a_slow_disk_is_named(make, data):
+    if reason := why_no_throttle():
+        pytest.skip(reason)
+    cluster, disks = boot(make, data)
+    with disks["alpha"].hang():
+        assert stays(cluster, 5)
+    assert stays(cluster, 3)
+    assert not cluster.said_anywhere("the disk of")
+    with disks["alpha"].throttle(1):
+        wait_shown(cluster, DEGRADED, f"on alpha, the disk of {data} is very slow")
+        assert stays(cluster, VERDICT)
+
+
+@pytest.mark.keys(resource="disks")
+def test_a_disk_is_announced_before_it_is_full(make, data):
+    cluster, disks = boot(make, data, key="disks", mib=512)
+    disks["beta"].fill(left_mib=30)
+    wait_shown(cluster, DEGRADED, f"on beta, the disk of {data} is nearly full")
+    disks["beta"].mend()
+    for i in range(os.statvfs(disks["alpha"].path).f_favail):
+        (disks["alpha"].path / str(i)).touch()
+    cluster.wait_up("web", "beta", timeout=BOUND)
+    wait_shown(cluster, DEGRADED, f"on alpha, the disk of {data} is full: it has no inodes")
+
+
+def test_a_directory_that_the_role_only_reads_is_no_fault(make, data, tmp_path):
+    for directory in (tmp_path, *tmp_path.parents[:2]):
+        directory.chmod(directory.stat().st_mode | 0o011)
+    cluster, disks = boot(make, data, user="nobody")
+    with disks["alpha"].fill(), disks["alpha"].hang():
+        assert stays(cluster, VERDICT)
+        assert probers(cluster, "alpha")
+        wait_shown(cluster, HEALTHY)
+
+
+def test_a_hung_probe_delays_no_reload_and_gets_no_successor(make, data):
+    cluster, disks = boot(make, data)
+    words = f"on beta, the disk of {data} is hung"
+    with disks["beta"].hang():
+        wait_shown(cluster, DEGRADED, words)
+        stuck = probers(cluster, "beta")
+        for _ in range(2):
+            began = time.monotonic()
+            cluster.must("beta", "reload")
+            assert time.monotonic() - began < 5
+            wait_shown(cluster, DEGRADED, words, timeout=3)
+        assert probers(cluster, "beta") == stuck
+    wait_shown(cluster, HEALTHY)
+    cluster.wait_for(lambda: len(set(probers(cluster, "beta")) - set(stuck)) == 1, "a new prober")
+
+
+def test_probes_leave_no_trace_and_hold_no_file_system(make, data):
+    cluster, disks = boot(make, data, disks=data / "files")
+    files = disks["beta"].path / "files"
+    files.mkdir()
+    before, (prober,) = files.stat(), cluster.wait_for(lambda: probers(cluster, "beta"), "a prober")
+    cluster.pass_time(5)
+    assert files.stat().st_ctime_ns == before.st_ctime_ns
+    assert [path.name for path in disks["beta"].path.rglob("*")] == ["files"]
+    assert probers(cluster, "beta") == [prober]
+    assert not probers(cluster, "w1")
+    assert cluster.members["beta"].host.run(["umount", data])[0] == 0
+    assert cluster.holds_for(5, lambda: cluster.command("w1", "status")[0] == HEALTHY)
