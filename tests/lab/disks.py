@@ -243,6 +243,9 @@ class Disk:
             except OSError as error:
                 if error.errno != errno.ENOSPC:
                     raise
+                # The last blocks may be of no use to a file that needs one for its extents.
+                if step == BLOCK:
+                    break
             size += step
         return fault
 
