@@ -121,7 +121,7 @@ def test_a_server_without_the_library_is_not_seeded_but_keeps_running(make, temp
 def test_a_table_without_transactions_is_seeded_only_if_that_is_accepted(make, template, engine):
     node = unseeded(make, template)
     node.start_by_hand()
-    node.sql(f"CREATE TABLE odd (a int) ENGINE={engine}")
+    node.sql(f"CREATE TABLE odd (a int KEY) ENGINE={engine}")
     node.refuses("create", f"app.odd is {engine}")
     assert "add `param.accept_nontransactional = yes`" in node.output
     node.write("still runs")

@@ -250,7 +250,7 @@ def test_the_refusals_begin_when_both_servers_have_restarted_after_the_upgrade(m
 
     alpha.lead(beta)
     alpha.run("wait-for")
-    alpha.sql("CREATE TABLE odd (a int) ENGINE=MyISAM")
+    alpha.sql("CREATE TABLE odd (a int KEY) ENGINE=MyISAM")
     upgrade(beta, alpha)
     facts = beta.status()
     assert UNSAFE in facts["detail"] and UNLOGGED in facts["detail"] and "ready" not in facts
