@@ -86,9 +86,12 @@ def refuse(server: Server) -> None:
         return False
 
     def work() -> object:
-        """The second value grows while a large commit is sent to the replica."""
+        """The first value grows while a large commit is sent. Clients that read must not hide that
+        a commit is stuck, so only a rollback counts beside it."""
         sent = int(server.sql.counters("Bytes_sent")[""]) >> 20
-        return server.sql.counters("Innodb_buffer_pool_read_requests"), sent
+        if server.waiting_commits():
+            return sent, [each["changes"] for each in server.sql.rows(WRITES)]
+        return sent, server.sql.counters("Innodb_buffer_pool_read_requests")
 
     if not Progress(work, lambda: "waiting for the last writes to end").until(is_read_only, STALL):
         raise Failure(f"the last writes have made no progress for {STALL} seconds")

@@ -166,3 +166,11 @@ def test_what_the_server_derives_from_its_host_is_no_difference(pair):
     beta.follow(alpha)
     assert alpha.value("@@open_files_limit") != beta.value("@@open_files_limit")
     assert is_quiet(beta)
+
+
+def test_a_move_acknowledges_no_commit_that_a_frozen_replica_lacks(pair):
+    alpha, beta = pair
+    beta.signal(signal.SIGSTOP)
+    commit = alpha.begin_write("stuck")
+    assert alpha.run("demote", REASON="move")["state"] == "stopped"
+    assert isinstance(commit.exception(PATIENCE), pymysql.MySQLError)
