@@ -117,6 +117,11 @@ static enum code take_path(const char *text, struct probe_question *question, st
 	return value_path(text, path, error);
 }
 
+static enum code take_reply(const char *text, struct probe_question *question, struct error *error)
+{
+	return value_bool(text, &question->awaits_reply, error);
+}
+
 static enum code take_status(const char *text, struct probe_question *question, struct error *error)
 {
 	return value_number(text, 100, 599, &question->status, error);
@@ -234,7 +239,8 @@ static const struct kind {
 	} options[OPTIONS_MAX];
 	bool has_list; /* the kind takes a list of targets, up to the first option */
 } kinds[PROBE_KINDS] = {
-    [PROBE_TCP] = {"tcp", "tcp HOST:PORT", take_endpoint, {{0}}, false},
+    [PROBE_TCP] =
+	{"tcp", "tcp HOST:PORT [reply yes]", take_endpoint, {{"reply", take_reply}}, false},
     [PROBE_HTTP] = {"http",
                     "http URL [status NUMBER] [match TEXT]",
                     take_url,

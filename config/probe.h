@@ -35,6 +35,7 @@ void ping_target_format(const struct ping_target *target, char out[PING_TARGET_B
 struct probe_question {
 	char host[PROBE_HOST_BYTES]; /* a name, or an address without brackets */
 	uint16_t port;
+	bool awaits_reply; /* the TCP server must send something, or close the connection */
 	const char *url;
 	uint32_t status;
 	const char *match; /* text that the body of the HTTP response must contain */
@@ -45,8 +46,9 @@ struct probe_question {
 	/* The certificate that the key must match; NULL: in the key's file. */
 	const char *certificate;
 	struct ping_targets targets;
-	/* The last two are not among the words; see probe_command_for. */
-	const char *ca; /* the authorities to trust instead of the host's */
+	/* The rest is not among the words; see probe_command_for. */
+	struct span limit; /* for each step of a tcp probe that no daemon limits; 0: none */
+	const char *ca;    /* the authorities to trust instead of the host's */
 	bool trusts_any;
 };
 

@@ -56,5 +56,6 @@ resource_program_sources = files(
   'probe/node.c',
   'probe/probe.c',
   'probe/run.c',
+  'probe/tcp.c',
   'probe/web.c',
 )

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The built-in probes that need only libuv, and the table of all built-in probes.
+ * The small built-in probes, and the table of all built-in probes.
  */
 #include "daemon/resource/probe/builtin.h"
 
@@ -15,65 +15,10 @@
 #include "daemon/platform/ping.h"
 #include "daemon/platform/process.h"
 
-/* Returns whether the libuv error is a shortage on the probing host, and so says nothing about the
- * resource. */
-static bool is_local_shortage(int failed)
+bool probe_is_local_shortage(int failed)
 {
 	return failed == UV_EMFILE || failed == UV_ENFILE || failed == UV_ENOBUFS ||
 	       failed == UV_ENOMEM;
-}
-
-/* --- tcp */
-
-static void on_connected(uv_connect_t *request, int status)
-{
-	int *result = request->data;
-	*result = status;
-}
-
-static int connect_to(const struct sockaddr *address)
-{
-	uv_loop_t loop;
-	uv_tcp_t socket;
-	int result = UV_ECANCELED;
-	uv_connect_t request = {.data = &result};
-	int failed = uv_loop_init(&loop);
-	if (failed != 0)
-		return failed;
-	failed = uv_tcp_init(&loop, &socket);
-	if (failed == 0) {
-		failed = uv_tcp_connect(&request, &socket, address, on_connected);
-		(void)uv_run(&loop, UV_RUN_DEFAULT);
-		uv_close((uv_handle_t *)&socket, NULL);
-		(void)uv_run(&loop, UV_RUN_DEFAULT);
-	}
-	(void)uv_loop_close(&loop);
-	return failed != 0 ? failed : result;
-}
-
-/* A host name can have several addresses, and the server may listen on only one of them. */
-/* Tries to connect to each address of the host. Returns CODE_OK once one accepts, and
- * CODE_UNSUPPORTED if this host lacks the resources to try. */
-static enum code probe_ask_tcp(const struct probe_question *question, struct error *error)
-{
-	const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
-	char port[8];
-	uv_getaddrinfo_t request;
-	uv_loop_t *loop = uv_default_loop();
-	(void)snprintf(port, sizeof port, "%u", question->port);
-	int failed = uv_getaddrinfo(loop, &request, NULL, question->host, port, &hints);
-	if (failed != 0)
-		return error_set(error, CODE_NOT_FOUND, "cannot resolve host name %s: %s",
-		                 question->host, uv_strerror(failed));
-	failed = UV_EAI_NODATA;
-	for (const struct addrinfo *at = request.addrinfo; at != NULL && failed != 0;
-	     at = at->ai_next)
-		failed = connect_to(at->ai_addr);
-	uv_freeaddrinfo(request.addrinfo);
-	if (failed == 0)
-		return CODE_OK;
-	return error_set(error, is_local_shortage(failed) ? CODE_UNSUPPORTED : CODE_SYSTEM, "%s",
-	                 uv_strerror(failed));
 }
 
 /* --- file */
@@ -84,7 +29,7 @@ static enum code probe_ask_file(const struct probe_question *question, struct er
 	const int failed = file_stat(question->path, &facts);
 	const int64_t changed = (int64_t)facts.st_mtim.tv_sec;
 	if (failed == UV_EACCES || failed == UV_EPERM || failed == UV_EBUSY ||
-	    is_local_shortage(failed))
+	    probe_is_local_shortage(failed))
 		return error_set(error, CODE_UNSUPPORTED, "%s: %s", question->path,
 		                 uv_strerror(failed));
 	if (failed != 0)

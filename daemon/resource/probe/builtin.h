@@ -19,6 +19,11 @@ enum { PROBE_EXIT_UNTRUSTED = 5 };
 enum code probe_ask(enum probe_kind kind, const struct probe_question *question,
                     struct error *error);
 
+/* Returns whether the libuv error is a shortage on the probing host, and so says nothing about the
+ * resource. */
+bool probe_is_local_shortage(int failed);
+
+enum code probe_ask_tcp(const struct probe_question *question, struct error *error);
 /* These return CODE_DENIED only if another host has a certificate that cannot be verified. */
 enum code probe_ask_http(const struct probe_question *question, struct error *error);
 enum code probe_ask_tls(const struct probe_question *question, struct error *error);

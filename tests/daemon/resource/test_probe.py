@@ -5,10 +5,12 @@ is what the daemon runs. And what `check` says of probes."""
 import contextlib
 import os
 import re
+import select
 import signal
 import socket
 import ssl
 import subprocess
+import sys
 import threading
 import time
 
@@ -25,12 +27,20 @@ def make_host(tmp_path):
     return Host(tmp_path)
 
 
+def accept_all(server):
+    with contextlib.suppress(OSError):
+        while True:
+            server.accept()[0].close()
+
+
 @contextlib.contextmanager
 def listening(family=socket.AF_INET, address="127.0.0.1"):
     with socket.socket(family) as server:
         server.bind((address, 0))
         server.listen()
+        threading.Thread(target=accept_all, args=(server,), daemon=True).start()
         yield server.getsockname()[1]
+        server.shutdown(socket.SHUT_RDWR)
 
 
 def probe(*words):
@@ -60,6 +70,80 @@ def test_a_port_is_open_or_says_why_not():
     assert probe("tcp", f"127.0.0.1:{free_port()}") == (REFUSED, "connection refused")
     code, text = probe("tcp", "no-such-host.invalid:80")
     assert code == REFUSED and text.startswith("cannot resolve host name no-such-host.invalid: ")
+
+
+@contextlib.contextmanager
+def waiting_probe(server, host, *words):
+    """A probe whose connection waits for `server` to accept it."""
+    place = f"{host}:{server.getsockname()[1]}"
+    with subprocess.Popen([paths.FAILOVERD, "internal", "probe", "tcp", place, *words]) as run:
+        try:
+            assert select.select([server], [], [], 20)[0]
+            with pytest.raises(subprocess.TimeoutExpired):
+                run.wait(0.3)
+            yield run
+        finally:
+            run.kill()
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize(
+    "bound, asked, defers",
+    [
+        ("127.0.0.1", "127.0.0.1", False),
+        ("127.0.0.1", "127.0.0.1", True),
+        ("::1", "[::1]", False),
+        ("::ffff:127.0.0.1", "127.0.0.1", False),
+    ],
+)
+def test_a_local_server_has_to_accept_but_need_not_answer(bound, asked, defers):
+    with socket.socket(socket.AF_INET6 if ":" in bound else socket.AF_INET) as server:
+        server.setsockopt(socket.IPPROTO_TCP, socket.TCP_DEFER_ACCEPT, 60 * defers)
+        server.bind((bound, 0))
+        server.listen()
+        with waiting_probe(server, asked) as run, server.accept()[0]:
+            assert run.wait(20) == DONE
+
+
+@pytest.mark.ci
+def test_a_busy_server_passes_as_long_as_it_accepts_somebody():
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        with socket.create_connection(server.getsockname()) as client:
+            with waiting_probe(server, "127.0.0.1") as run:
+                port = f"sport = :{server.getsockname()[1]}"
+                queue = ["ss", "-Hltn", port]
+                until(lambda: subprocess.check_output(queue).split()[1] == b"2", "both wait")
+                with pytest.raises(subprocess.TimeoutExpired):
+                    run.wait(0.3)
+                with server.accept()[0] as first:
+                    assert first.getpeername() == client.getsockname()
+                    assert run.wait(20) == DONE
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize("react", [socket.socket.close, lambda peer: peer.send(b"220 ready")])
+def test_with_reply_a_server_has_to_send_or_close(react):
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        with waiting_probe(server, "127.0.0.1", "reply", "yes") as run, server.accept()[0] as peer:
+            with pytest.raises(subprocess.TimeoutExpired):
+                run.wait(0.3)
+            react(peer)
+            assert run.wait(20) == DONE
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="needs root")
+def test_a_server_on_an_address_of_the_host_is_probed_from_loopback():
+    """MariaDB would block any other address after a hundred probes."""
+    script = f"""
+import socket, subprocess
+subprocess.run("ip link set lo up && ip address add 10.9.9.9/32 dev lo", shell=True, check=True)
+server = socket.create_server(("10.9.9.9", 80))
+run = subprocess.Popen(["{paths.FAILOVERD}", "internal", "probe", "tcp", "10.9.9.9:80"])
+peer = server.accept()[1][0]
+print(run.wait(), peer)
+"""
+    out = subprocess.check_output(["unshare", "--net", sys.executable, "-c", script], timeout=20)
+    assert out.split() == [b"ok", b"0", b"127.0.0.1"]
 
 
 @pytest.mark.ci

@@ -22,6 +22,7 @@
 
 #include "daemon/platform/linux/net/netlink.h"
 #include "daemon/platform/linux/net/sockets.h"
+#include "daemon/platform/listeners.h"
 #include "daemon/platform/platform.h"
 
 enum {
@@ -89,16 +90,16 @@ static int open_diag(void)
 	return socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG);
 }
 
-/* Lists the open TCP sockets with the older form of the request, which covers both families in one
- * walk of the kernel's table. A walk takes a quarter of a millisecond even if the table is empty.
- * Returns 0 or an errno. */
-static int list_sockets(struct listing listing)
+/* Lists the TCP sockets in `states` with the older form of the request, which covers both families
+ * in one walk of the kernel's table. A walk takes a quarter of a millisecond even if the table is
+ * empty. Returns 0 or an errno. */
+static int list_sockets(uint32_t states, struct listing listing)
 {
 	const struct {
 		struct nlmsghdr head;
 		struct inet_diag_req body;
 	} request = {{sizeof request, TCPDIAG_GETSOCK, NLM_F_REQUEST | NLM_F_DUMP, 0, 0},
-	             {.idiag_states = OPEN_STATES}};
+	             {.idiag_states = states}};
 	char buffer[NETLINK_BUFFER_BYTES] __attribute__((aligned(8)));
 	const int fd = open_diag();
 	if (fd < 0)
@@ -150,7 +151,37 @@ static void visit(void *context, const struct inet_diag_msg *socket)
 enum code connections_list(void (*each)(void *context, const struct connection *connection),
                            void *context, struct error *error)
 {
-	const int reason = list_sockets((struct listing){visit, &(struct visitor){each, context}});
+	const int reason =
+	    list_sockets(OPEN_STATES, (struct listing){visit, &(struct visitor){each, context}});
+	return reason == 0 ? CODE_OK : failure("list", reason, error);
+}
+
+struct listener_search {
+	struct listeners *listeners;
+	uint16_t port;
+};
+
+static void add_listener(void *context, const struct inet_diag_msg *socket)
+{
+	const struct listener_search *search = context;
+	listeners_add(
+	    search->listeners, search->port,
+	    (struct listener){.address = address_of(socket->idiag_family, socket->id.idiag_src),
+	                      .port = ntohs(socket->id.idiag_sport),
+	                      .waiting = socket->idiag_rqueue,
+	                      .holder = socket->idiag_inode});
+}
+
+bool listeners_show_waiting(void)
+{
+	return true;
+}
+
+enum code listeners_list(struct listeners *listeners, uint16_t port, struct error *error)
+{
+	struct listener_search search = {listeners, port};
+	listeners->count = 0;
+	const int reason = list_sockets(1U << TCP_LISTEN, (struct listing){add_listener, &search});
 	return reason == 0 ? CODE_OK : failure("list", reason, error);
 }
 
@@ -335,7 +366,8 @@ enum code connections_reset(const struct address *address, bool is_present, size
 	if (resetting.fd < 0)
 		return failure("reset", errno, error);
 	for (unsigned pass = 0; pass < PASSES_MAX && resetting.reason == 0; pass++) {
-		const int reason = list_sockets((struct listing){reset_socket, &resetting});
+		const int reason =
+		    list_sockets(OPEN_STATES, (struct listing){reset_socket, &resetting});
 		flush(&resetting);
 		if (reason != 0)
 			resetting.reason = reason;

@@ -19,6 +19,7 @@
 #include "daemon/platform/linux/process/cgroup.h"
 #include "daemon/platform/linux/process/starter_link.h"
 #include "daemon/platform/linux/service/unit_file.h"
+#include "daemon/platform/listeners.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/service_manager.h"
 
@@ -179,17 +180,16 @@ static bool is_populated(int group)
 	return strstr(text, "populated 0") == NULL;
 }
 
-/* Kills the processes in and below a control group, and closes `group`. Spares the stop commands
- * that `spared` identifies, unless it is NULL. */
-static void kill_below(int group, const struct service_mark *spared, int depth)
+/* Calls `visit` for the processes in and below a control group, and closes `group`. */
+static void visit_below(int group, void (*visit)(void *context, long pid), void *context, int depth)
 {
 	char line[NUMBER_BYTES];
 	const int list = openat(group, "cgroup.procs", O_RDONLY | O_CLOEXEC);
 	FILE *file = list < 0 ? NULL : fdopen(list, "r");
 	while (file != NULL && fgets(line, sizeof line, file) != NULL) {
 		const long pid = strtol(line, NULL, 10);
-		if (pid > 1 && (spared == NULL || !stop_commands_include(*spared, pid)))
-			(void)kill((pid_t)pid, SIGKILL);
+		if (pid > 1)
+			visit(context, pid);
 	}
 	if (file != NULL)
 		(void)fclose(file);
@@ -203,9 +203,46 @@ static void kill_below(int group, const struct service_mark *spared, int depth)
 		                      ? open_below(group, entry->d_name)
 		                      : -1;
 		if (below >= 0)
-			kill_below(below, spared, depth - 1);
+			visit_below(below, visit, context, depth - 1);
 	}
 	(void)closedir(stream);
+}
+
+/* Spares the stop commands that the mark in `context` identifies, unless that is NULL. */
+static void kill_process(void *context, long pid)
+{
+	const struct service_mark *spared = context;
+	if (spared == NULL || !stop_commands_include(*spared, pid))
+		(void)kill((pid_t)pid, SIGKILL);
+}
+
+/* Reads the links, because a stat of an open file would wait for its file system. */
+static void find_sockets(void *context, long pid)
+{
+	static const char prefix[] = "socket:[";
+	struct listeners *listeners = context;
+	char path[64];
+	(void)snprintf(path, sizeof path, "/proc/%ld/fd", pid);
+	DIR *stream = opendir(path);
+	if (stream == nullptr)
+		return;
+	for (const struct dirent *entry; (entry = readdir(stream)) != nullptr;) {
+		char link[64] = "";
+		if (readlinkat(dirfd(stream), entry->d_name, link, sizeof link - 1) < 0 ||
+		    strncmp(link, prefix, sizeof prefix - 1) != 0)
+			continue;
+		const uint64_t inode = strtoull(link + sizeof prefix - 1, nullptr, 10);
+		for (size_t i = 0; i < listeners->count; i++)
+			listeners->items[i].is_of_service |= listeners->items[i].holder == inode;
+	}
+	(void)closedir(stream);
+}
+
+void listeners_find_service(struct listeners *listeners, const char *unit)
+{
+	const int group = service_group_find(unit);
+	if (group >= 0)
+		visit_below(group, find_sockets, listeners, DEPTH_MAX);
 }
 
 bool service_try_kill(const char *name, struct service_mark mark, struct error *error)
@@ -220,7 +257,8 @@ bool service_try_kill(const char *name, struct service_mark mark, struct error *
 	if (is_empty)
 		(void)close(group);
 	else
-		kill_below(group, stop_commands_are_possible(name, mark) ? &mark : NULL, DEPTH_MAX);
+		visit_below(group, kill_process,
+		            stop_commands_are_possible(name, mark) ? &mark : NULL, DEPTH_MAX);
 	return is_empty;
 }
 

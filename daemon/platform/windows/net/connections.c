@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "daemon/platform/connections.h"
+#include "daemon/platform/listeners.h"
 #include "daemon/platform/windows/net/sockets.h"
 #include "daemon/platform/windows/system.h"
 
@@ -27,13 +28,10 @@ bool connections_may_exist(void)
 
 /* Reads the TCP connection table. The caller frees *table, even after a failure. Returns a Windows
  * error code. */
-static DWORD read_table(ULONG family, void **table)
+static DWORD read_table(ULONG family, TCP_TABLE_CLASS which, void **table)
 {
 	const struct ip_api *api = ip_api_of_system();
 	DWORD size = TABLE_BYTES, failed = ERROR_INSUFFICIENT_BUFFER;
-	/* Listing the owning processes takes time, but IPv6 has no table without them. */
-	const TCP_TABLE_CLASS which =
-	    family == AF_INET ? TCP_TABLE_BASIC_CONNECTIONS : TCP_TABLE_OWNER_PID_CONNECTIONS;
 	*table = NULL;
 	if (api->get_connections == NULL)
 		return ERROR_NOT_SUPPORTED;
@@ -72,7 +70,7 @@ static DWORD list_four(void (*each)(void *context, const struct connection *conn
                        void *context)
 {
 	void *bytes;
-	const DWORD failed = read_table(AF_INET, &bytes);
+	const DWORD failed = read_table(AF_INET, TCP_TABLE_BASIC_CONNECTIONS, &bytes);
 	const MIB_TCPTABLE *table = bytes;
 	for (DWORD i = 0; failed == NO_ERROR && i < table->dwNumEntries; i++) {
 		const MIB_TCPROW *row = table->table + i;
@@ -90,7 +88,8 @@ static DWORD list_six(void (*each)(void *context, const struct connection *conne
                       void *context)
 {
 	void *bytes;
-	const DWORD failed = read_table(AF_INET6, &bytes);
+	/* Listing the owning processes takes time, but IPv6 has no table without them. */
+	const DWORD failed = read_table(AF_INET6, TCP_TABLE_OWNER_PID_CONNECTIONS, &bytes);
 	const MIB_TCP6TABLE_OWNER_PID *table = bytes;
 	for (DWORD i = 0; failed == NO_ERROR && i < table->dwNumEntries; i++) {
 		const MIB_TCP6ROW_OWNER_PID *row = table->table + i;
@@ -112,6 +111,50 @@ enum code connections_list(void (*each)(void *context, const struct connection *
 		failed = list_six(each, context);
 	return failed == NO_ERROR ? CODE_OK
 	                          : system_failure(error, failed, "cannot list TCP connections");
+}
+
+/* --- listeners */
+
+bool listeners_show_waiting(void)
+{
+	return false;
+}
+
+static struct listener listener_of(uint8_t family, const void *address, DWORD port, DWORD pid)
+{
+	const struct connection ends = connection_of(family, address, port, address, 0);
+	return (struct listener){.address = ends.local, .port = ends.local_port, .holder = pid};
+}
+
+enum code listeners_list(struct listeners *listeners, uint16_t port, struct error *error)
+{
+	void *bytes;
+	listeners->count = 0;
+	DWORD failed = read_table(AF_INET, TCP_TABLE_OWNER_PID_LISTENER, &bytes);
+	const MIB_TCPTABLE_OWNER_PID *four = bytes;
+	for (DWORD i = 0; failed == NO_ERROR && i < four->dwNumEntries; i++) {
+		const MIB_TCPROW_OWNER_PID *row = four->table + i;
+		if (row->dwState == MIB_TCP_STATE_LISTEN)
+			listeners_add(listeners, port,
+			              listener_of(ADDRESS_IPV4, &row->dwLocalAddr, row->dwLocalPort,
+			                          row->dwOwningPid));
+	}
+	free(bytes);
+	if (failed != NO_ERROR)
+		return system_failure(error, failed, "cannot list TCP ports");
+	failed = read_table(AF_INET6, TCP_TABLE_OWNER_PID_LISTENER, &bytes);
+	const MIB_TCP6TABLE_OWNER_PID *six = bytes;
+	for (DWORD i = 0; failed == NO_ERROR && i < six->dwNumEntries; i++) {
+		const MIB_TCP6ROW_OWNER_PID *row = six->table + i;
+		if (row->dwState == MIB_TCP_STATE_LISTEN)
+			listeners_add(listeners, port,
+			              listener_of(ADDRESS_IPV6, row->ucLocalAddr, row->dwLocalPort,
+			                          row->dwOwningPid));
+	}
+	free(bytes);
+	return failed == NO_ERROR || failed == ERROR_NOT_SUPPORTED /* a host without IPv6 */
+	           ? CODE_OK
+	           : system_failure(error, failed, "cannot list TCP ports");
 }
 
 /* --- resetting */

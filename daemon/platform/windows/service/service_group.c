@@ -12,6 +12,7 @@
 #include <string.h>
 #include <tlhelp32.h>
 
+#include "daemon/platform/listeners.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/service_manager.h"
 #include "daemon/platform/windows/process/child.h"
@@ -55,20 +56,21 @@ static uint64_t start_of(const struct family *family, DWORD pid)
 	return 0;
 }
 
-/* Adds the process to the job if its parent is in the family. Returns a Windows error code if a
- * possible child stays outside. */
+/* Adds the process to the family, and to the job unless that is NULL, if its parent is in the
+ * family. Returns a Windows error code if a possible child stays outside. */
 static DWORD take_child(struct family *family, const PROCESSENTRY32W *entry, const char *job)
 {
 	const uint64_t parent_started = start_of(family, entry->th32ParentProcessID);
 	if (parent_started == 0)
 		return NO_ERROR;
-	HANDLE process = OpenProcess(ACCESS, FALSE, entry->th32ProcessID);
+	HANDLE process = OpenProcess(job != NULL ? ACCESS : PROCESS_QUERY_LIMITED_INFORMATION,
+	                             FALSE, entry->th32ProcessID);
 	if (process == NULL)
 		return GetLastError() == ERROR_INVALID_PARAMETER ? NO_ERROR : GetLastError();
 	const uint64_t started = child_time_of(process);
 	/* Process IDs are reused, so a true child must be younger than its parent. */
 	const bool belongs = started >= parent_started;
-	const DWORD failed = started == 0 || (belongs && !keepers_join(job, process))
+	const DWORD failed = started == 0 || (belongs && job != NULL && !keepers_join(job, process))
 	                         ? GetLastError()
 	                     : belongs && family->count == FAMILY_MAX ? ERROR_MORE_DATA
 	                                                              : NO_ERROR;
@@ -89,20 +91,18 @@ bool service_group_keep(const char *unit, HANDLE process)
 
 /* One pass over the process list is made, since the list usually has parents before their
  * children. */
-bool service_group_take(const char *unit, HANDLE process)
+static bool take_family(struct family *family, HANDLE process, const char *job)
 {
-	char job[CHILD_GROUP_BYTES];
 	PROCESSENTRY32W entry = {.dwSize = sizeof entry};
-	struct family family = {.pids = {GetProcessId(process)}, .count = 1};
-	job_name_of(unit, job);
-	if (!keepers_join(job, process) || (family.started[0] = child_time_of(process)) == 0)
+	*family = (struct family){.pids = {GetProcessId(process)}, .count = 1};
+	if ((family->started[0] = child_time_of(process)) == 0)
 		return false;
 	HANDLE all = CreateToolhelp32Snapshot(TH32CS_SNAPPROCESS, 0);
 	if (all == INVALID_HANDLE_VALUE)
 		return false;
 	DWORD failed = NO_ERROR;
 	for (BOOL has = Process32FirstW(all, &entry); has; has = Process32NextW(all, &entry)) {
-		const DWORD reason = take_child(&family, &entry, job);
+		const DWORD reason = take_child(family, &entry, job);
 		failed = reason != NO_ERROR ? reason : failed;
 	}
 	if (GetLastError() != ERROR_NO_MORE_FILES)
@@ -110,6 +110,42 @@ bool service_group_take(const char *unit, HANDLE process)
 	CloseHandle(all);
 	SetLastError(failed);
 	return failed == NO_ERROR;
+}
+
+bool service_group_take(const char *unit, HANDLE process)
+{
+	char job[CHILD_GROUP_BYTES];
+	struct family family;
+	job_name_of(unit, job);
+	return keepers_join(job, process) && take_family(&family, process, job);
+}
+
+/* A service that is not the daemon's has no job, so its processes are found by their parents. */
+void listeners_find_service(struct listeners *listeners, const char *unit)
+{
+	wchar_t name[SCM_NAME_UNITS];
+	SERVICE_STATUS_PROCESS status;
+	struct family family = {};
+	SC_HANDLE manager = !iis_is_unit(unit) && scm_name_of(unit, name)
+	                        ? OpenSCManagerW(NULL, NULL, SC_MANAGER_CONNECT)
+	                        : NULL;
+	SC_HANDLE service =
+	    manager != NULL ? OpenServiceW(manager, name, SERVICE_QUERY_STATUS) : NULL;
+	HANDLE process =
+	    service != NULL && scm_query(service, &status)
+		? scm_process(service, name, &status, PROCESS_QUERY_LIMITED_INFORMATION)
+		: NULL;
+	if (process != NULL) {
+		(void)take_family(&family, process, NULL);
+		CloseHandle(process);
+	}
+	if (service != NULL)
+		CloseServiceHandle(service);
+	if (manager != NULL)
+		CloseServiceHandle(manager);
+	for (size_t i = 0; i < listeners->count; i++)
+		listeners->items[i].is_of_service =
+		    start_of(&family, (DWORD)listeners->items[i].holder) != 0;
 }
 
 /* Asking the manager. */
