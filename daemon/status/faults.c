@@ -93,6 +93,21 @@ static void add_owed_stop(cJSON *problems, const struct status_sources *from, ui
 		    view.problem);
 }
 
+/* Reports a resource that counts as up and may not serve. One failed probe may only mean that the
+ * host is busy. */
+static void add_doubts(const struct status_health *health, const char *name,
+                       const struct resource_view *view)
+{
+	cJSON *list = view->is_critical ? health->problems : health->risks;
+
+	if (view->keeps_failing)
+		json_sentence(list, "resource %s keeps failing and being restarted%s%s", name,
+		              view->last_failure[0] != '\0' ? ": " : "", view->last_failure);
+	else if (view->failed_probes > 0)
+		json_sentence(view->failed_probes > 1 ? list : health->risks,
+		              "resource %s may not serve its clients: %s", name, view->detail);
+}
+
 static void add_resource(const struct status_health *health, const struct status_sources *from,
                          uint8_t index, struct instant now)
 {
@@ -101,6 +116,7 @@ static void add_resource(const struct status_health *health, const struct status
 	struct resource_view view;
 
 	runner_view(from->runner, index, &view);
+	add_doubts(health, config->name, &view);
 	add_owed_stop(health->problems, from, index);
 	if (view.unmonitored[0] != '\0')
 		json_sentence(health->risks, "resource %s is not monitored: %s", config->name,

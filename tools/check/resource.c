@@ -551,6 +551,21 @@ static void report_exposed(void *context, const struct exposed *exposed)
 	check->resource = NULL;
 }
 
+/* The row is not a warning, which the daemon would show in the status for good: some programs offer
+ * nothing to probe. */
+static void check_role_probe(struct check *check, uint8_t role)
+{
+	const struct config_resource *resource = served_unprobed(check->config, role);
+	const char *name = check->config->setup.roles[role].name;
+
+	if (resource != nullptr)
+		check_unknown(
+		    check, check_name(name, "probe").text,
+		    "role %s has no probe, so it stays if its program runs and does not "
+		    "serve: add a line such as `probe = tcp 127.0.0.1:PORT` to [resource %s]",
+		    name, resource->name);
+}
+
 void check_resources(struct check *check)
 {
 	exposed_find(&(struct exposed_search){.config = check->config,
@@ -558,9 +573,12 @@ void check_resources(struct check *check)
 	                                      .found = report_exposed,
 	                                      .context = check});
 	check_each_resource(check, check_resource, NULL);
-	for (uint8_t r = 0; r < check->config->setup.role_count; r++)
-		if (setup_role_lists(&check->config->setup.roles[r], check->config->setup.self))
-			check_role_stop_time(check, r);
+	for (uint8_t r = 0; r < check->config->setup.role_count; r++) {
+		if (!setup_role_lists(&check->config->setup.roles[r], check->config->setup.self))
+			continue;
+		check_role_stop_time(check, r);
+		check_role_probe(check, r);
+	}
 }
 
 /* Warns if a bundled notify script lacks curl, which the package only suggests. */

@@ -201,7 +201,8 @@ static void print_served(const struct check *check, uint8_t role, struct span ta
 			(void)printf("    %s: %s to notice + %s to stop\n", verdicts[i].fault,
 			             span_string(verdicts[i].verdict).text,
 			             span_string(bound.stops).text);
-	if (bound.failure.resource != nullptr)
+	if (bound.failure.notice.ns > 0 ||
+	    bound.failure.total.ns > span_plus(span_longer(bound.disk, bound.port), bound.stops).ns)
 		print_failure(&bound.failure);
 }
 

@@ -168,6 +168,41 @@ static void view_detail(const struct runner *runner, uint16_t index, struct reso
 		repairs_text(&resource->repairs, platform_now(), view->detail);
 }
 
+/* A resource in a crash loop is up again and again, each time for a moment. It has recovered once
+ * it has been up for twice the time between its last two failures. */
+static bool keeps_failing(const struct instance_history *history, struct instant now)
+{
+	constexpr int SHORTEST_MS = 5000;
+	constexpr int LONGEST_MS = 60'000;
+	if (history->recent_count < 2)
+		return false;
+	const struct instant last = history->recent[history->recent_count - 1];
+	const struct span gap = instant_since(last, history->recent[history->recent_count - 2]);
+	const struct span proof = span_shorter(
+	    span_longer(span_times(gap, 2), span_ms(SHORTEST_MS)), span_ms(LONGEST_MS));
+	if (gap.ns > span_ms(LONGEST_MS).ns)
+		return false;
+	if (history->state != INSTANCE_UP)
+		return history->failure == FAILURE_RESTARTS;
+	/* A later start, such as an operator's restart, does not bring the alarm back. */
+	return instant_since(history->up_at, last).ns <= span_ms(LONGEST_MS).ns &&
+	       instant_before(now, instant_plus(history->up_at, proof));
+}
+
+/* Finds the signs that a resource does not serve although it counts as up, or soon will. */
+static void view_doubts(const struct runner *runner, uint16_t index, struct resource_view *view)
+{
+	const struct instances *table = &runner->table.instances;
+	const struct instance *instance = instance_at(runner, index);
+	const struct instant now = platform_now();
+	view->is_critical = (instance->critical_for & table->active) != 0;
+	if (view->is_left_alone || instance_users(table, instance) == 0 ||
+	    instant_before(now, instance_maintained_until(table, instance)))
+		return;
+	view->failed_probes = probing_failures(runner->resources[index]);
+	view->keeps_failing = keeps_failing(&instance->now, now);
+}
+
 static void view_instance(const struct runner *runner, uint16_t index, struct resource_view *view)
 {
 	const struct instance *instance = instance_at(runner, index);
@@ -205,6 +240,7 @@ static void view_instance(const struct runner *runner, uint16_t index, struct re
 		               oversight_doubt(runner->oversight, resource));
 	view_maintenance(runner, index, view);
 	view_action(runner, index, view);
+	view_doubts(runner, index, view);
 }
 
 /* Describes a configured resource for the status. While an orphan of the same name may run, the

@@ -54,6 +54,11 @@ struct resource_view {
 	/* the scheduled action: "restart", "failover", "stop", or NULL for none */
 	const char *action;
 	struct span action_in;
+	/* The resource counts as up, although a probe has failed this many times in a row. */
+	uint8_t failed_probes;
+	bool
+	    keeps_failing; /* it has failed twice in a short time, and has not been up long since */
+	bool is_critical;  /* a role on this node cannot run without it */
 	bool has_pid;
 	bool is_unfit; /* this host lacks something that the resource needs */
 	int64_t pid;

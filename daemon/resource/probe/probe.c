@@ -432,6 +432,18 @@ bool probing_is_pending(const struct resource *resource)
 	return false;
 }
 
+uint8_t probing_failures(const struct resource *resource)
+{
+	const struct probing *probing = resource->probing;
+	uint8_t most = 0;
+	if (probing == nullptr || probing->state != PROBING_CONFIRMED)
+		return 0;
+	for (uint8_t i = 0; i < probing->set.count; i++)
+		if (probing->set.runs[i].count.in_row > most)
+			most = probing->set.runs[i].count.in_row;
+	return most;
+}
+
 const char *probing_give_up(struct resource *resource)
 {
 	if (resource->probing == NULL)

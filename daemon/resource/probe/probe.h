@@ -49,6 +49,8 @@ void probing_recheck(struct resource *resource);
 /* Returns whether any probe of the resource has yet to succeed since the resource was started or
  * adopted. */
 bool probing_is_pending(const struct resource *resource);
+/* Returns how many times in a row a probe has failed without failing the resource yet. */
+uint8_t probing_failures(const struct resource *resource);
 
 /* Stops probing after a start has timed out. Returns ": " followed by the last probe failure, or
  * "". */
