@@ -58,6 +58,7 @@ tools_sources = import_sources + files(
   'config/plan.c',
   'config/preview.c',
   'config/reach.c',
+  'config/role/ports.c',
   'config/role/sections.c',
   'config/role/survey.c',
   'config/schedule.c',

@@ -471,14 +471,17 @@ function Add-FailoverdGenericServiceRole {
         # A member to ask by PowerShell remoting, instead of this host.
         [ValidateNotNullOrEmpty()] [string] $ComputerName,
         # The logon for that.
-        [pscredential] [Management.Automation.Credential()] $Credential
+        [pscredential] [Management.Automation.Credential()] $Credential,
+        # The TCP ports to probe, or none. The default is those that the service listens on.
+        [ValidateNotNullOrEmpty()] [string[]] $Probe
     )
     if ($ServiceName -like '-*' -or $StaticAddress -like '-*') {
         return Write-Failure Usage InvalidArgument $ServiceName 'a name cannot begin with "-"'
     }
     $words = 'config', 'add-role', $ServiceName, $StaticAddress, '--json', '--by-hand'
     $options = [ordered]@{ '--role-name' = $Name; '--nodes' = $Node; '--dns-name' = $DnsName
-        '--dns-server' = $DnsServer; '--without' = $Without; '--timeout' = "${Wait}s" }
+        '--dns-server' = $DnsServer; '--probe' = $Probe
+        '--without' = $Without; '--timeout' = "${Wait}s" }
     foreach ($option in $options.GetEnumerator()) {
         if ($option.Value) { $words += $option.Key, ($option.Value -join ',') }
     }

@@ -53,6 +53,10 @@ static const struct cli_option dns_key_option = {
     .name = "--dns-key",
     .value = "FILE",
     .help = "TSIG key that signs the updates, or none for unsigned updates"};
+static const struct cli_option probe_option = {
+    .name = "--probe",
+    .value = "PORT,...",
+    .help = "TCP ports to probe, or none (default: those that the service listens on)"};
 
 enum {
 	FIRST_COMMAND_WORD = 2,
@@ -153,6 +157,7 @@ static cJSON *write_question(struct addition *addition, const char *member)
 	 * host. */
 	if (has_run(addition, NULL))
 		json_bool(question, "ran", has_run(addition, member));
+	role_probes_write(&role->probes, question);
 	role_step_address(question, member_named(addition, member));
 	return question;
 }
@@ -372,6 +377,8 @@ static bool compose(struct addition *addition)
 	struct error error = {
 	    .text = "out of memory while composing the new role's configuration sections"};
 
+	if (!addition->role.has_chosen_probes)
+		survey_choose_probes(&addition->role, addition->surveys, addition->members.count);
 	new_role_print(&addition->role, &addition->sections);
 	if (addition->sections.has_failed ||
 	    new_role_append(&addition->base, addition->sections.text, &addition->after, &error) !=
@@ -433,6 +440,28 @@ static void warn_of_other_copies(struct addition *addition)
 			    "the role: stop and disable it, or make %s a node of the role\n",
 			    name, service_title(addition->role.unit).text, name);
 	}
+}
+
+static void warn_of_ports(const struct addition *addition)
+{
+	const char *why = "runs on no node, so its ports are unknown";
+
+	for (unsigned i = 0; i < addition->members.count; i++) {
+		const struct role_survey *survey = addition->surveys[i];
+
+		if (survey->probes_are != ROLE_SURVEY_PROBES_ARE_ABSENT ||
+		    (survey->runs && text_is_set(survey->unit)))
+			why = "listens on no TCP port that can be probed on all nodes";
+		for (size_t k = 0; k < survey->notes.count; k++)
+			(void)fprintf(stderr, "warning: %s: %s\n", addition->members.items[i].name,
+			              survey->notes.at[k]);
+	}
+	if (addition->role.probes.count == 0)
+		(void)fprintf(
+		    stderr,
+		    "warning: service %s %s; without a probe, the role stays if the service "
+		    "hangs: name its port with --probe, or add a probe to the file later\n",
+		    service_title(addition->role.unit).text, why);
 }
 
 /* --- steps 3 to 6 */
@@ -546,6 +575,8 @@ static bool add(struct addition *addition)
 		return fail(addition, "nothing was changed on any member");
 	show(addition, unfixed, sizeof unfixed);
 	warn_of_other_copies(addition);
+	if (!addition->role.has_chosen_probes)
+		warn_of_ports(addition);
 	if (!push(addition, true, unfixed))
 		return fail(
 		    addition,
@@ -655,7 +686,8 @@ static enum exit_code run(struct addition *addition)
 	                                 option_text(options, &name_option),
 	                                 option_text(options, &dns_name_option),
 	                                 option_text(options, &dns_server_option),
-	                                 option_text(options, &dns_key_option)};
+	                                 option_text(options, &dns_key_option),
+	                                 option_text(options, &probe_option)};
 	struct options quiet = *options;
 	struct error error;
 	[[gnu::cleanup(cleanup_status)]] struct status *status = nullptr;
@@ -740,8 +772,8 @@ const struct subcommand command_config_add_role = {
     .least = FIRST_COMMAND_WORD,
     .most = OPERANDS_MAX,
     .options = {&name_option, &nodes_option, &dns_name_option, &dns_server_option, &dns_key_option,
-                &option_dry_run, &option_json, &option_without, &option_by_hand, HOST_OPTIONS,
-                &option_timeout},
+                &probe_option, &option_dry_run, &option_json, &option_without, &option_by_hand,
+                HOST_OPTIONS, &option_timeout},
     .run = run_add_role,
     .summary = "make a role of a service and an address, on all members",
     .details =

@@ -13,6 +13,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "config/text.h"
 #include "config/value.h"
 #include "daemon/base/json.h"
 #include "daemon/io/wait.h"
@@ -26,6 +27,7 @@
 #include "tools/config/role/survey.h"
 
 enum { QUESTION_BYTES = 4096, SAVED_MAX = 64, POLL_MS = 200, PRIVATE = 0600 };
+constexpr size_t PROBES_BYTES = CONFIG_RESOURCE_PROBES_MAX * sizeof(struct role_probe_text);
 
 struct step {
 	const struct options *options;
@@ -34,6 +36,10 @@ struct step {
 	struct optional_bool ran;
 	char unit[CONFIG_UNIT_BYTES];
 	char path[FILE_PATH_BYTES]; /* the file with the saved settings */
+	/* The file with the role's probes. A repeated command has to write the same sections, and a
+	 * stopped service does not show its ports. */
+	char probes_path[FILE_PATH_BYTES];
+	char probes[PROBES_BYTES]; /* as the value of --probe */
 	size_t count;
 	struct service_saved saved[SAVED_MAX];
 	struct error error;
@@ -41,8 +47,8 @@ struct step {
 
 /* Builds the path of the file with the saved settings. A service name may have any length and any
  * character, so the file is named by a digest, which is the same for all spellings and aliases. */
-static enum code name_file(char path[FILE_PATH_BYTES], const char *config, const char *unit,
-                           struct error *error)
+static enum code name_file(char path[FILE_PATH_BYTES], const char *config, const char *kind,
+                           const char *unit, struct error *error)
 {
 	struct found_service found;
 
@@ -50,8 +56,8 @@ static enum code name_file(char path[FILE_PATH_BYTES], const char *config, const
 		(void)snprintf(found.unit, sizeof found.unit, "%s", unit);
 	for (char *letter = found.unit; *letter != '\0'; letter++)
 		*letter = (char)tolower((unsigned char)*letter);
-	if (snprintf(path, FILE_PATH_BYTES, "%s.undo-%016" PRIx64, config, name_id(found.unit)) >=
-	    FILE_PATH_BYTES)
+	if (snprintf(path, FILE_PATH_BYTES, "%s.%s-%016" PRIx64, config, kind,
+	             name_id(found.unit)) >= FILE_PATH_BYTES)
 		return error_set(error, CODE_TOO_LARGE,
 		                 "cannot back up the service's settings: the path of the "
 		                 "configuration file is too long");
@@ -62,7 +68,8 @@ bool role_step_has_saved(const char *config, const char *unit)
 {
 	char path[FILE_PATH_BYTES];
 
-	return name_file(path, config, unit, &(struct error){0}) == CODE_OK && file_exists(path);
+	return name_file(path, config, "undo", unit, &(struct error){0}) == CODE_OK &&
+	       file_exists(path);
 }
 
 /* --- fix and stop */
@@ -107,6 +114,9 @@ static enum code fix(struct step *step)
 		                step->count * sizeof *step->saved, error) != CODE_OK)
 			return error->code;
 	}
+	file_remove(step->probes_path);
+	TRY(file_create(step->probes_path, PRIVATE, (const uint8_t *)step->probes,
+	                strlen(step->probes), error));
 	return services_fix(step->unit, print_nothing, error);
 }
 
@@ -188,6 +198,13 @@ static enum code disown(struct step *step)
 	return CODE_OK;
 }
 
+static enum code keep(struct step *step)
+{
+	file_remove(step->probes_path);
+	file_remove(step->path);
+	return CODE_OK;
+}
+
 static enum code undo(struct step *step)
 {
 	size_t length = 0;
@@ -207,15 +224,7 @@ static enum code undo(struct step *step)
 		if (services_restore(saved, &step->error) != CODE_OK)
 			code = step->error.code;
 	}
-	if (code == CODE_OK)
-		file_remove(step->path);
-	return code;
-}
-
-static enum code keep(struct step *step)
-{
-	file_remove(step->path);
-	return CODE_OK;
+	return code == CODE_OK ? keep(step) : code;
 }
 
 /* --- who answers */
@@ -306,9 +315,27 @@ static enum code prepare(struct step *step, const struct role_question *question
 
 	step->role = question->role;
 	step->ran = question->ran;
-	return code == CODE_OK
-	           ? name_file(step->path, step->options->config, step->unit, &step->error)
-	           : code;
+	for (size_t i = 0; i < question->probes.count; i++)
+		text_append_item(step->probes, sizeof step->probes, ",", question->probes.at[i]);
+	if (question->probes.count == 0)
+		text_append(step->probes, sizeof step->probes, "none");
+	TRY(code);
+	TRY(name_file(step->path, step->options->config, "undo", step->unit, &step->error));
+	return name_file(step->probes_path, step->options->config, "probes", step->unit,
+	                 &step->error);
+}
+
+static cJSON *survey(const struct options *options, const struct role_question *question)
+{
+	char path[FILE_PATH_BYTES], saved[PROBES_BYTES] = "";
+	struct error error;
+	size_t length = 0;
+	const bool has_saved =
+	    role_step_has_saved(options->config, question->unit) &&
+	    name_file(path, options->config, "probes", question->unit, &error) == CODE_OK &&
+	    file_read(path, (uint8_t *)saved, sizeof saved - 1, &length, &error) == CODE_OK;
+
+	return survey_member(options, question, has_saved ? saved : nullptr);
 }
 
 /* Runs the step and returns its answer. On failure, prints a message and returns NULL. */
@@ -316,7 +343,7 @@ static cJSON *run_action(const struct options *options, const struct action *act
                          const struct role_question *question)
 {
 	if (action->run == NULL)
-		return survey_member(options, question);
+		return survey(options, question);
 	struct step *step = calloc(1, sizeof *step);
 	if (step == NULL) {
 		(void)fputs("out of memory while handling the settings of the new role's service\n",

@@ -4,7 +4,7 @@
  * JSON object on standard input, because a remote shell would interpret a name such as MSSQL$A.
  *
  *   survey   answers the question of survey.h
- *   fix      saves the settings of "unit", and keeps the host from starting it
+ *   fix      saves the settings of "unit" and the "probes", and keeps the host from starting it
  *   stop     stops the unit
  *   disown   confirms that no role of this node has the unit, and that "role" has stopped here
  *   undo     restores what `fix` has saved; "ran", if present, says whether to start the service

@@ -104,6 +104,9 @@ enum code new_role_read(struct new_role *role, const struct role_words *words, s
 		           : error_set(error, CODE_INVALID, "--dns-server needs --dns-name");
 	if (code == CODE_OK && words->dns_key != NULL)
 		code = read_dns_key(role, words, error);
+	role->has_chosen_probes = words->probes != nullptr;
+	if (code == CODE_OK && role->has_chosen_probes)
+		code = role_probes_read(&role->probes, words->probes, error);
 	return code;
 }
 
@@ -274,6 +277,8 @@ static void print_service(const struct new_role *role, struct buffer *out)
 		if (strcmp(node->unit, first->unit) != 0)
 			buffer_add(out, "unit.%s = %.*s\n", node->name, stem_length(node->unit),
 			           node->unit);
+	for (uint8_t i = 0; i < role->probes.count; i++)
+		buffer_add(out, "probe = tcp %s\n", role_probe_text(&role->probes.items[i]).text);
 }
 
 void new_role_print(const struct new_role *role, struct buffer *out)

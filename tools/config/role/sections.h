@@ -9,6 +9,7 @@
 #include "config/config.h"
 #include "daemon/base/buffer.h"
 #include "daemon/state/versions.h"
+#include "tools/config/role/ports.h"
 
 /* Each resource is named after the role, with one of these suffixes. */
 #define ROLE_ADDRESS "-ip"
@@ -34,11 +35,13 @@ struct new_role {
 	char dns_key[CONFIG_PATH_BYTES]; /* the TSIG key's file, DNS_UNSIGNED, or "" */
 	uint8_t node_count;              /* `nodes` is in order of preference */
 	struct role_node nodes[MEMBERS_MAX];
+	struct role_probes probes;
+	bool has_chosen_probes; /* `probes` are from --probe, and not from the nodes */
 };
 
 /* The operator's command-line values. All but `service` and `address` may be NULL. */
 struct role_words {
-	const char *service, *address, *name, *dns_name, *dns_server, *dns_key;
+	const char *service, *address, *name, *dns_name, *dns_server, *dns_key, *probes;
 };
 
 /* Fills in everything but the nodes. Returns CODE_INVALID or CODE_TOO_LARGE for an unusable

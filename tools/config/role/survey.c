@@ -20,7 +20,6 @@
 #include "daemon/resource/kinds/dns.h"
 #include "daemon/state/versions.h"
 #include "tools/client/client.h"
-#include "tools/config/role/sections.h"
 
 enum { PING_MS = 1000 };
 
@@ -261,7 +260,62 @@ static void inspect_name_servers(struct survey *survey, const char *record, cons
 	              record, error.text);
 }
 
-cJSON *survey_member(const struct options *options, const struct role_question *question)
+/* --- the ports */
+
+static void inspect_ports(const struct survey *survey, const char *unit,
+                          const struct address *address, const char *saved)
+{
+	struct role_probes probes = {};
+	struct found_service found;
+
+	if (saved != nullptr && role_probes_read(&probes, saved, &(struct error){}) == CODE_OK) {
+		json_text(survey->answer, "probes_are", "saved", true);
+	} else if (survey_service(unit, &found, &(struct error){}) == CODE_OK && found.runs) {
+		probes.count = 0;
+		role_probes_find(&probes, found.unit, address,
+		                 cJSON_AddArrayToObject(survey->answer, "notes"));
+		json_text(survey->answer, "probes_are", "found", true);
+	}
+	role_probes_write(&probes, survey->answer);
+}
+
+/* The answer comes from another host, which must not aim the probes of all nodes at a third. */
+static struct role_probes probes_of(const struct role_survey *survey, const struct address *of_role)
+{
+	struct role_probes probes = {};
+
+	for (size_t i = 0; i < survey->probes.count; i++) {
+		if (role_probes_add(&probes, survey->probes.at[i], &(struct error){}) != CODE_OK)
+			continue;
+		const struct address *address = &probes.items[probes.count - 1].address;
+
+		if (!address_is_loopback(address) && memcmp(address, of_role, sizeof *address) != 0)
+			probes.count--;
+	}
+	return probes;
+}
+
+void survey_choose_probes(struct new_role *role, struct role_survey *const *surveys, unsigned count)
+{
+	bool is_first = true;
+
+	for (unsigned i = 0; i < count; i++) {
+		const struct role_probes theirs = probes_of(surveys[i], &role->address);
+		const bool is_saved = surveys[i]->probes_are == ROLE_SURVEY_PROBES_ARE_SAVED;
+
+		if (surveys[i]->probes_are == ROLE_SURVEY_PROBES_ARE_ABSENT)
+			continue;
+		if (is_first || is_saved)
+			role->probes = theirs;
+		if (is_saved)
+			return;
+		role_probes_intersect(&role->probes, &theirs);
+		is_first = false;
+	}
+}
+
+cJSON *survey_member(const struct options *options, const struct role_question *question,
+                     const char *saved_probes)
 {
 	struct survey survey = {.answer = cJSON_CreateObject()};
 	const char *name = question->dns_name;
@@ -278,6 +332,7 @@ cJSON *survey_member(const struct options *options, const struct role_question *
 	if (!question->is_node || !address_read(question->address, &address))
 		return survey.answer;
 	inspect_service(&survey, question->unit);
+	inspect_ports(&survey, question->unit, &address, saved_probes);
 	inspect_address(&survey, &address);
 	if (name[0] != '\0')
 		inspect_name(&survey, name, &address, servers[0] != '\0');

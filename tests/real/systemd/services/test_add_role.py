@@ -30,11 +30,30 @@ SSH = ("--", "ssh", "root@%m")
 NODES = ("alpha", "beta")
 DONE, REFUSED, USAGE, UNHEALTHY = range(4)
 IDLE = "[Service]\nExecStart=/bin/tail -f /dev/null\n[Install]\nWantedBy=multi-user.target\n"
+#: Listens on the addresses in its arguments, and closes each connection.
+SERVER = """use IO::Socket::IP; use IO::Select;
+$SIG{TERM} = sub { exit unless -e '/run/deaf' };
+my $all = IO::Select->new(map {
+    my $udp = s/^udp://;
+    my $s = IO::Socket::IP->new(LocalHost => $_, ReuseAddr => 1, V6Only => 1,
+        $udp ? (Proto => 'udp') : (Listen => 50)) or die "$_: $@";
+    $s } @ARGV);
+while (1) { for ($all->can_read) { my $peer = $_->accept or select undef, undef, undef, 0.1 } }
+"""
+
+
+def serving(places, more=""):
+    return IDLE.replace("/bin/tail -f /dev/null", f"/usr/bin/perl /etc/server.pl {places}{more}")
+
+
 UNITS = {
-    **dict.fromkeys(
-        ["ledger", "spare", "byhand", "killed", "again", "twin", "named", "registers", "Ledger2"],
-        IDLE,
-    ),
+    "ledger": serving("0.0.0.0:8080"),
+    "killed": serving("0.0.0.0:8081"),
+    "sick": serving("0.0.0.0:8082", "\nTimeoutStopSec=10min"),
+    "several": serving("0.0.0.0:81 [::]:81 [::]:82 127.0.0.1:83 0.0.0.0:0 udp:0.0.0.0:84"),
+    "local": serving("127.0.0.1:85"),
+    "datagrams": serving("udp:0.0.0.0:86"),
+    **dict.fromkeys(["spare", "byhand", "again", "twin", "named", "registers", "Ledger2"], IDLE),
     **dict.fromkeys(["cold", "typo", "moved", "late", "outside"], IDLE),
     "picky": IDLE.replace("[Install]", "ExecStartPre=/bin/test ! -e /run/refuse\n[Install]"),
     "restarts": IDLE.replace("[Install]", "Restart=always\n[Install]"),
@@ -58,6 +77,7 @@ def boot(product):
             units.mkdir(parents=True)
             for unit, text in (UNITS | ({"lonely": IDLE} if name == "alpha" else {})).items():
                 (units / f"{unit}.service").write_text(text)
+            (units.parent.parent / "server.pl").write_text(SERVER)
             (units / "picky.timer").write_text(TIMER)
         for member in cluster.members.values():
             file = member.directory / "failoverd.ini"
@@ -92,6 +112,7 @@ def files(cluster):
             [
                 *path(cluster, name).parent.glob("*.staged"),
                 *path(cluster, name).parent.glob("*.undo*"),
+                *path(cluster, name).parent.glob("*.probes*"),
             ],
         )
         for name in cluster.members
@@ -256,6 +277,7 @@ BAD = {
         USAGE,
         "10.0.0.1",
     ),
+    "line in probe": (("spare", FREE, "--probe", "80\nuser = sam"), USAGE, "--probe"),
     "word for a shell": (("$(reboot) x", FREE), REFUSED, "alpha: "),
 }
 
@@ -278,6 +300,53 @@ def test_a_dry_run_shows_interfaces_and_changes(cluster):
         NODES, "restarts.service: disabled"
     )
     assert "set Restart=no" not in report["screen"]
+
+
+PROBED = {
+    "several ports": (("several",), ["127.0.0.1:81", "[::1]:82"], "gets no probe: its number"),
+    "only loopback": (("local",), ["127.0.0.1:85"], ""),
+    "only UDP": (("datagrams",), [], "listens on no TCP port"),
+    "chosen": (("spare", "--probe", f"80,{FREE}:443"), ["127.0.0.1:80", f"{FREE}:443"], ""),
+    "refused": (("several", "--probe", "none"), [], ""),
+}
+
+
+@pytest.mark.parametrize("case", PROBED)
+def test_the_ports_of_the_service_get_probes(cluster, case):
+    (unit, *more), places, says = PROBED[case]
+    report = add(cluster, unit, FREE, *more, "--dry-run")
+    assert re.findall(r"probe = tcp (.*)", report["sections"]) == places
+    assert says in report["screen"]
+
+
+def test_a_service_that_does_not_run_gets_no_probe_and_a_warning(cluster):
+    for name in NODES:
+        cluster.systemctl(name, "stop", "local")
+    report = add(cluster, "local", FREE, "--dry-run")
+    for name in NODES:
+        cluster.systemctl(name, "start", "local")
+    assert "probe" not in report["sections"] and "runs on no node" in report["screen"]
+
+
+def test_the_probe_notices_a_service_that_is_frozen_or_out_of_descriptors(cluster):
+    """The service ignores SIGTERM, and its unit would wait ten minutes for it."""
+    alpha = cluster.containers["alpha"]
+
+    def pid():
+        return cluster.systemctl("alpha", "show", "-p", "MainPID", "--value", "sick").strip()
+
+    def is_up():
+        resources = json.loads(cluster.command("alpha", "status", "--json")[1])["resources"]
+        return any((one["name"], one["state"]) == ("sick-service", "up") for one in resources)
+
+    assert "probe = tcp 127.0.0.1:8082\n" in add(cluster, "sick", "10.77.0.170")["sections"]
+    alpha.must("touch", "/run/deaf")
+    for fault in ("kill -STOP {}", "prlimit --nofile=3 --pid {}"):
+        before = pid()
+        alpha.must("sh", "-c", fault.format(before))
+        cluster.wait_for(lambda old=before: pid() not in (old, "0"), f"a restart: {fault}", 40)
+        cluster.wait_for(is_up, "its probe has succeeded", LONG)
+    alpha.must("rm", "/run/deaf")
 
 
 def signed(answer, question, key_file):
@@ -428,6 +497,7 @@ def test_a_killed_command_can_be_repeated_and_the_role_ends_up_on_its_first_node
     cluster.wait_for(lambda: states(cluster, "killed")[1][0] == "active", "beta runs it", LONG)
     report = add(cluster, *words)
     assert report["changed"] and report["owner"] == "alpha", report
+    assert "probe = tcp 127.0.0.1:8081\n" in report["sections"]
     assert_runs_only_on_alpha(cluster, *words)
 
 
