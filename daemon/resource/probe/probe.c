@@ -359,7 +359,6 @@ void probing_note_start(struct resource *resource)
 	resource->unproven_at = (struct instant){0};
 	resource->awaits_probe = true;
 	resource->probing->kind = KIND_STARTING;
-	resource->probing->is_hung = false;
 }
 
 void probing_note_stop(struct resource *resource)
@@ -368,6 +367,7 @@ void probing_note_stop(struct resource *resource)
 		return;
 	end_all(resource->probing);
 	resource->probing->kind = KIND_STOPPING;
+	resource->probing->is_hung = false;
 }
 
 bool probing_delays_start(const struct resource *resource)

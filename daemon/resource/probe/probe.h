@@ -56,5 +56,5 @@ uint8_t probing_failures(const struct resource *resource);
  * "". */
 const char *probing_give_up(struct resource *resource);
 /* Returns how long after the beginning of a stop the processes of a hung resource are killed, or 0
- * if the probes have not found it hung. */
+ * if the probes have not found it hung. Call it before probing_note_stop, which forgets that. */
 struct span probing_kill_after(const struct resource *resource);
