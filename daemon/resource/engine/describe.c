@@ -173,19 +173,20 @@ static void view_detail(const struct runner *runner, uint16_t index, struct reso
 static bool keeps_failing(const struct instance_history *history, struct instant now)
 {
 	constexpr int SHORTEST_MS = 5000;
-	constexpr int LONGEST_MS = 60'000;
+	constexpr int LONGEST_MS = 15'000;
+	constexpr int GAP_MS = 60'000;
 	if (history->recent_count < 2)
 		return false;
 	const struct instant last = history->recent[history->recent_count - 1];
 	const struct span gap = instant_since(last, history->recent[history->recent_count - 2]);
 	const struct span proof = span_shorter(
 	    span_longer(span_times(gap, 2), span_ms(SHORTEST_MS)), span_ms(LONGEST_MS));
-	if (gap.ns > span_ms(LONGEST_MS).ns)
+	if (gap.ns > span_ms(GAP_MS).ns)
 		return false;
 	if (history->state != INSTANCE_UP)
 		return history->failure == FAILURE_RESTARTS;
 	/* A later start, such as an operator's restart, does not bring the alarm back. */
-	return instant_since(history->up_at, last).ns <= span_ms(LONGEST_MS).ns &&
+	return instant_since(history->up_at, last).ns <= span_ms(GAP_MS).ns &&
 	       instant_before(now, instant_plus(history->up_at, proof));
 }
 
@@ -200,7 +201,8 @@ static void view_doubts(const struct runner *runner, uint16_t index, struct reso
 	    instant_before(now, instance_maintained_until(table, instance)))
 		return;
 	view->failed_probes = probing_failures(runner->resources[index]);
-	view->keeps_failing = keeps_failing(&instance->now, now);
+	/* A resource in the background is retried as a matter of course. */
+	view->keeps_failing = !instance->is.is_in_background && keeps_failing(&instance->now, now);
 }
 
 static void view_instance(const struct runner *runner, uint16_t index, struct resource_view *view)
