@@ -8,10 +8,11 @@ from lab import Role
 VIP = "10.77.0.100/24"
 
 #: A server for the port, until the file is there: then it lives on, and is deaf.
-SERVER = """import os, socket, sys, time
+SERVER = """import os, select, socket, sys, time
 server = socket.create_server(("127.0.0.1", 8080))
 while not os.path.exists(sys.argv[1]):
-    time.sleep(0.02)
+    if select.select([server], [], [], 0.02)[0]:
+        server.accept()[0].close()
 server.close()
 time.sleep(1000)
 """
