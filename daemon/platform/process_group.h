@@ -23,3 +23,5 @@ struct group_fate {
 struct process_group process_group_of(int64_t pid);
 /* Looks at every process of the group. Touches no disk. */
 struct group_fate process_group_fate(const struct process_group *group);
+/* Does the same for a child and those of its descendants that can be found. */
+struct group_fate process_group_fate_of_child(const struct child_id *id);

@@ -20,7 +20,7 @@ static void note_error(struct disk_sample *sample)
 	if (number == ERROR_WRITE_PROTECT)
 		sample->traits |= SAMPLE_READ_ONLY;
 	if (number == ERROR_IO_DEVICE || number == ERROR_CRC || number == ERROR_DISK_CORRUPT ||
-	    number == ERROR_DEVICE_HARDWARE_ERROR || number == ERROR_SEM_TIMEOUT) {
+	    number == ERROR_SEM_TIMEOUT) {
 		sample->traits |= SAMPLE_FAILS;
 		sample->error = UV_EIO;
 	}

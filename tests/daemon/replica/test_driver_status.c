@@ -43,6 +43,21 @@ START_TEST(every_key_is_read_among_lines_for_people)
 }
 END_TEST
 
+START_TEST(each_usable_path_of_a_disk_is_kept_once)
+{
+	struct status_reader reader;
+	ck_assert_int_eq(
+	    read_text(&reader,
+	              "state=replica\ndisk.data=/a b\ndisk.wal=/dev/sdb\ndisk.log=/a b\n"
+	              "disk.odd=relative\ndisk.none=\n",
+	              nullptr),
+	    CODE_OK);
+	ck_assert_uint_eq(reader.disks.count, 2);
+	ck_assert_str_eq(reader.disks.paths[0], "/a b");
+	ck_assert_str_eq(reader.disks.paths[1], "/dev/sdb");
+}
+END_TEST
+
 START_TEST(an_unknown_node_matches_no_order_and_confirms_nothing)
 {
 	struct status_reader reader;
@@ -123,6 +138,7 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    every_key_is_read_among_lines_for_people,
 	    an_unknown_node_matches_no_order_and_confirms_nothing,
+	    each_usable_path_of_a_disk_is_kept_once,
 	    one_fault_makes_the_status_void,
 	    too_many_nodes_stop_only_a_copy_without_an_id,
 	    only_the_detail_may_be_cut,

@@ -14,3 +14,8 @@ struct group_fate process_group_fate(const struct process_group *)
 {
 	return (struct group_fate){.may_run = true};
 }
+
+struct group_fate process_group_fate_of_child(const struct child_id *)
+{
+	return (struct group_fate){.may_run = true};
+}

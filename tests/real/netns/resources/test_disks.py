@@ -21,8 +21,8 @@ FAULTS = {
     "fill": "is full",
     "make_read_only": "is read-only",
 }
-#: Only a kill ends it, as with a server that writes its state when it is asked to stop.
-STUBBORN = "/bin/sh -c 'trap \"\" TERM; exec sleep 1000'"
+#: It does not stop when it is asked, and on a hung disk not even when it is killed.
+WRITER = "/bin/sh -c 'trap \"\" TERM; while sleep 0.2; do echo >>log; sync log; done'"
 
 
 @pytest.fixture
@@ -73,7 +73,7 @@ def probers(cluster, name):
 
 @pytest.mark.parametrize("fault", FAULTS)
 def test_the_role_leaves_a_sick_disk(make, data, fault):
-    keys = {"command": STUBBORN} if FAULTS[fault] == "is hung" else {}
+    keys = {"command": WRITER} if FAULTS[fault] == "is hung" else {}
     cluster, disks = boot(make, data, **keys)
     words = f"the disk of {data} {FAULTS[fault]}"
     with getattr(disks["alpha"], fault)():
@@ -85,6 +85,7 @@ def test_the_role_leaves_a_sick_disk(make, data, fault):
         assert (cause["cause"], cause["planned"]) == ("disk", False)
         assert cluster.command("w1", "move", "web", "alpha")[0] != 0
     wait_shown(cluster, HEALTHY)
+    cluster.must("w1", "move", "web", "alpha")
 
 
 @pytest.mark.parametrize("fault", ["hang", "fill", "make_read_only"])
