@@ -192,8 +192,10 @@ void copies_close(struct copies *copies)
 
 void copies_update(struct copies *copies)
 {
-	for (unsigned i = 0; copies != NULL && i < copies->count; i++)
+	for (unsigned i = 0; copies != NULL && i < copies->count; i++) {
 		copy_check(copies->all[i]);
+		copy_log_progress(copies->all[i]);
+	}
 }
 
 void copies_receive(struct copies *copies, const struct message *message)

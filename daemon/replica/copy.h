@@ -82,6 +82,8 @@ void copy_turn(void *copy);
 void copy_watch_demotion(void *copy);
 void copy_ended(void *copy, const struct driver_result *result);
 void copy_progressed(void *copy);
+/* Logs the last progress if that is due. Call it often. */
+void copy_log_progress(struct copy *copy);
 /* Forgets the progress of the verb that has ended, unless the copy is still starting. */
 void copy_end_progress(struct copy *copy, const struct driver_result *result);
 /* Checks one copy for a new order from the member; any resulting work is done later, from the event

@@ -13,15 +13,11 @@
 constexpr int64_t LOG_FIRST_MS = 1000;
 constexpr int64_t LOG_EVERY_MS = 10000;
 
-static void log_progress(struct copy *copy)
+void copy_log_progress(struct copy *copy)
 {
-	const struct instant now = platform_now();
-
-	if (copy->log_progress_at.ns == 0)
-		copy->log_progress_at = instant_plus(now, span_ms(LOG_FIRST_MS));
-	if (instant_before(now, copy->log_progress_at))
+	if (copy->log_progress_at.ns == 0 || instant_before(platform_now(), copy->log_progress_at))
 		return;
-	copy->log_progress_at = instant_plus(now, span_ms(LOG_EVERY_MS));
+	copy->log_progress_at = instant_plus(platform_now(), span_ms(LOG_EVERY_MS));
 	log_write(copy->settings->log, LEVEL_INFO, "resource %s: %s", copy->name, copy->progress);
 }
 
@@ -44,8 +40,8 @@ void copy_progressed(void *context)
 	if ((verb == VERB_PROMOTE && copy->goal == GOAL_PRIMARY) ||
 	    (verb == VERB_START && copy->goal == GOAL_PROMOTE))
 		copy->client->progressed(copy->client->resource, text);
-	else
-		log_progress(copy);
+	else if (copy->log_progress_at.ns == 0)
+		copy->log_progress_at = instant_plus(platform_now(), span_ms(LOG_FIRST_MS));
 }
 
 void copy_end_progress(struct copy *copy, const struct driver_result *result)
