@@ -39,8 +39,8 @@ NETWORKS = [
     Mutant(
         "any-network-is-the-roles",
         "config/vip.c",
-        "for (unsigned bit = 0; bit < resource->prefix; bit++)",
-        "for (unsigned bit = 0; bit < 1; bit++)",
+        "&resource->address, address, resource->prefix);",
+        "&resource->address, address, 1);",
         "only the network of the role's address counts",
         killers=("config/paths",),
     ),
