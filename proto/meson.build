@@ -117,6 +117,7 @@ proto_sources = files(
   'voters/proposal.c',
   'voters/two_node.c',
   'wire/activity_section.c',
+  'wire/generation_section.c',
   'wire/reach_section.c',
   'wire/admission.c',
   'wire/auth.c',

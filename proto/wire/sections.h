@@ -29,6 +29,10 @@ enum code wire_get_resources(struct reader *reader, struct heartbeat *heartbeat,
 void wire_put_activities(struct writer *writer, const struct heartbeat *page);
 enum code wire_get_activities(struct reader *reader, struct heartbeat *page, struct error *error);
 
+void wire_put_generation(struct writer *writer, const struct heartbeat *heartbeat);
+enum code wire_get_generation(struct reader *reader, struct heartbeat *heartbeat,
+                              struct error *error);
+
 void wire_put_reach(struct writer *writer, const struct heartbeat *page);
 enum code wire_get_reach(struct reader *reader, struct heartbeat *page, struct error *error);
 
