@@ -157,13 +157,16 @@ void lifecycle_refused(struct reconciler *step, struct instance *instance)
 		instance->now.refused_for |= UINT64_C(1) << instance->role;
 }
 
-/* A critical resource that has never been up here is no better after a second try, and another node
- * may succeed. So a restart is used only if some role can keep waiting for it. */
+/* A critical resource that has never been up here, or whose restart has hung, is no better after
+ * a second try, and another node may succeed. So a restart is used only if some role can keep waiting
+ * for it. */
 static void count_failure(const struct reconciler *step, struct instance *instance)
 {
 	struct instance_history *now = &instance->now;
+	const bool has_hung = now->state == INSTANCE_STARTING && now->is_restarting &&
+	                      instant_reached(step->now, now->deadline);
 	const bool may_help =
-	    instance_was_up(instance) || instance->is.is_everywhere ||
+	    (instance_was_up(instance) && !has_hung) || instance->is.is_everywhere ||
 	    (instance_users(step->table, instance) & ~instance->critical_for) != 0;
 	if (now->state == INSTANCE_UP &&
 	    instant_since(step->now, now->up_at).ns > span_ms(RETRY_LAST_MS).ns)
