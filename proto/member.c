@@ -303,6 +303,8 @@ static void hear_of_host(struct step *step, const struct event *event)
 		step->m->pair.side = event->as.side;
 	} else if (event->kind == EVENT_DISKS) {
 		disk_health_hear_host(step, event);
+	} else if (event->kind == EVENT_PERSISTED) {
+		persisted(step, event->as.write_seq);
 	} else if (event->kind == EVENT_WATCHDOG) {
 		step->m->has_watchdog = event->as.has_watchdog;
 	} else if (event->kind == EVENT_WRITES) {
@@ -392,10 +394,8 @@ static void dispatch(struct step *step, const struct event *event)
 	case EVENT_SIDE:
 	case EVENT_WRITES:
 	case EVENT_DISKS:
-		hear_of_host(step, event);
-		break;
 	case EVENT_PERSISTED:
-		persisted(step, event->as.write_seq);
+		hear_of_host(step, event);
 		break;
 	case EVENT_REQUEST:
 		request_submit(step, event);

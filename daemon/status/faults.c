@@ -194,7 +194,8 @@ static void add_clients(const struct status_health *health, const struct status_
 {
 	const struct client_trouble *trouble;
 
-	for (unsigned i = 0; (trouble = client_watch_trouble(from->client_watch, i)) != nullptr; i++)
+	for (unsigned i = 0; (trouble = client_watch_trouble(from->client_watch, i)) != nullptr;
+	     i++)
 		if (trouble->text[0] != '\0')
 			json_sentence(trouble->is_outage ? health->problems : health->risks, "%s",
 			              trouble->text);

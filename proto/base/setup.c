@@ -128,7 +128,8 @@ bool setup_role_lists(const struct setup_role *role, uint8_t member)
 struct span setup_pair_takeover(const struct setup *setup)
 {
 	const struct span a = setup->members[0].fence_limit, b = setup->members[1].fence_limit;
-	const struct span wait = span_plus(setup->timing.heartbeat, span_times(setup->fence_delay, 2));
+	const struct span wait =
+	    span_plus(setup->timing.heartbeat, span_times(setup->fence_delay, 2));
 	return span_plus(span_plus(timing_promise(setup->timing), wait), a.ns > b.ns ? a : b);
 }
 

@@ -89,8 +89,9 @@ void client_path_update(struct step *step, uint8_t r)
 	const struct span doubt = span_times(m->timing.heartbeat, DOUBT_HEARTBEATS);
 	if (r >= m->setup->role_count)
 		return;
-	const uint16_t better =
-	    role->better_connected != 0 ? role->better_connected & rank_targets(m, r, step->now) : 0;
+	const uint16_t better = role->better_connected != 0
+	                            ? role->better_connected & rank_targets(m, r, step->now)
+	                            : 0;
 	if (better == 0 && (m->setup->roles[r].paths == 0 || !is_off(m, r, step->now))) {
 		role->unheard_since = INSTANT_NEVER;
 		return;

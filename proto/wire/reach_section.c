@@ -70,9 +70,9 @@ static void get_report(struct reader *reader, struct reach_report *report)
 	report->network = get_address(reader, family);
 	for (uint64_t left = reader_take(reader, 1); left > 0 && !reader->truncated; left--) {
 		const uint64_t state = reader_take(reader, 1);
-		const struct reach_entry entry = {
-		    get_address(reader, family),
-		    state < REACH_STATES ? (enum reach_state)state : REACH_UNSURE};
+		const struct reach_entry entry = {get_address(reader, family),
+		                                  state < REACH_STATES ? (enum reach_state)state
+		                                                       : REACH_UNSURE};
 
 		if (report->count < REACH_ENTRIES_MAX)
 			report->entries[report->count++] = entry;

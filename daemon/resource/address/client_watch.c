@@ -22,7 +22,7 @@ constexpr unsigned ASKERS = 2;
 struct watched {
 	char interface[CONFIG_INTERFACE_BYTES];
 	uint8_t family;
-	uint64_t roles; /* the roles of this node with an address here */
+	uint64_t roles;                /* the roles of this node with an address here */
 	struct neighbours *neighbours; /* owned */
 	bool can_ask;
 	struct instant survey_at;
@@ -75,7 +75,8 @@ static const struct address *address_of(const struct config *config, const struc
                                         uint8_t role)
 {
 	for (uint8_t i = 0; i < config->roles[role].resource_count; i++) {
-		const struct config_resource *each = &config->resources[config->roles[role].resources[i]];
+		const struct config_resource *each =
+		    &config->resources[config->roles[role].resources[i]];
 
 		if (is_on(network, each))
 			return &each->address;
@@ -102,7 +103,8 @@ static void offer(const struct client_watch *watch, struct watched *network,
 	if (reach_has(&network->reach, address) ||
 	    (resource_with(config, address) == nullptr &&
 	     neighbours_is_near(network->neighbours, address)))
-		reach_offer(&network->reach, address, is_member(config, address) ? TARGET_MEMBER : kind);
+		reach_offer(&network->reach, address,
+		            is_member(config, address) ? TARGET_MEMBER : kind);
 }
 
 static void survey(const struct client_watch *watch, struct watched *network, struct instant now)
@@ -111,8 +113,8 @@ static void survey(const struct client_watch *watch, struct watched *network, st
 	struct reach *reach = &network->reach;
 	struct neighbourhood found;
 
-	network->survey_pause =
-	    span_shorter(span_longer(span_times(network->survey_pause, 2), reach->tick), SURVEY_AT_REST);
+	network->survey_pause = span_shorter(
+	    span_longer(span_times(network->survey_pause, 2), reach->tick), SURVEY_AT_REST);
 	network->survey_at = instant_plus(now, network->survey_pause);
 	network->can_ask = neighbours_survey(network->neighbours, network->interface, &found);
 	if (!network->can_ask || !address_is_same(&found.own, &reach->own)) {
@@ -137,7 +139,8 @@ static void read_reports(const struct client_watch *watch, struct watched *netwo
 
 		for (uint8_t i = 0; set_has(network->unread, p) && i < report->count; i++)
 			offer(watch, network, &report->entries[i].address,
-			      report->entries[i].state == REACH_OWN ? TARGET_MEMBER : TARGET_NEIGHBOUR);
+			      report->entries[i].state == REACH_OWN ? TARGET_MEMBER
+			                                            : TARGET_NEIGHBOUR);
 	}
 	network->unread = 0;
 }
@@ -150,7 +153,8 @@ static bool is_asker(const struct role_view *view, uint8_t self)
 	while (at < view->candidate_count && view->candidates[at].member != view->owner)
 		at++;
 	for (uint8_t i = 1; i <= view->candidate_count && before < ASKERS; i++) {
-		const struct candidate_view *next = &view->candidates[(at + i) % view->candidate_count];
+		const struct candidate_view *next =
+		    &view->candidates[(at + i) % view->candidate_count];
 
 		if (next->member == self)
 			return true;
@@ -230,25 +234,28 @@ static struct client_trouble trouble_of(const struct client_watch *watch,
 
 	if (reach->better != 0) {
 		trouble.is_outage = reach->roles[setup->self].kind != TARGET_NONE;
-		(void)snprintf(trouble.text, sizeof trouble.text,
-		               "clients cannot reach %s on %s: %s answers %s, but not %s; check the "
-		               "cable, the switch port and its VLAN",
-		               self, network->interface, address_string(&reach->missing).text,
-		               setup->members[__builtin_ctz(reach->better)].name, self);
+		(void)snprintf(
+		    trouble.text, sizeof trouble.text,
+		    "clients cannot reach %s on %s: %s answers %s, but not %s; check the "
+		    "cable, the switch port and its VLAN",
+		    self, network->interface, address_string(&reach->missing).text,
+		    setup->members[__builtin_ctz(reach->better)].name, self);
 		return trouble;
 	}
 	if (reach_is_lost(reach->landmarks))
-		(void)snprintf(trouble.text, sizeof trouble.text,
-		               "the gateway %s no longer answers %s on %s, so clients beyond it may not "
-		               "be served: check the gateway and the switches",
-		               address_string(&reach->landmarks->address).text, self, network->interface);
+		(void)snprintf(
+		    trouble.text, sizeof trouble.text,
+		    "the gateway %s no longer answers %s on %s, so clients beyond it may not "
+		    "be served: check the gateway and the switches",
+		    address_string(&reach->landmarks->address).text, self, network->interface);
 	for (uint8_t p = 0; p < setup->member_count && !watch->misses_partner; p++)
 		if (reach_is_lost(&reach->roles[p]))
-			(void)snprintf(trouble.text, sizeof trouble.text,
-			               "the address %s on %s no longer answers %s on %s, so clients may not "
-			               "reach it: check the switch ports of both nodes",
-			               address_string(&reach->roles[p].address).text, setup->members[p].name,
-			               self, network->interface);
+			(void)snprintf(
+			    trouble.text, sizeof trouble.text,
+			    "the address %s on %s no longer answers %s on %s, so clients may not "
+			    "reach it: check the switch ports of both nodes",
+			    address_string(&reach->roles[p].address).text, setup->members[p].name,
+			    self, network->interface);
 	return trouble;
 }
 
@@ -258,7 +265,8 @@ static void update_trouble(const struct client_watch *watch, struct watched *net
 
 	if (trouble.text[0] == '\0' && network->trouble.text[0] != '\0')
 		log_write(watch->settings.log, LEVEL_INFO,
-		          "the way to the clients on %s shows no fault any more", network->interface);
+		          "the way to the clients on %s shows no fault any more",
+		          network->interface);
 	else if (strcmp(trouble.text, network->trouble.text) != 0)
 		log_write(watch->settings.log, LEVEL_WARNING, "%s", trouble.text);
 	network->trouble = trouble;
@@ -295,7 +303,7 @@ static void watch_partner(struct client_watch *watch, struct instant now)
 
 	member_view_peer(watch->settings.member, partner, now, &view);
 	const bool misses = view.ever && watch->settings.member->voters.count == 2 &&
- (!view.fresh || view.age.ns > 2 * setup->timing.heartbeat.ns);
+	                    (!view.fresh || view.age.ns > 2 * setup->timing.heartbeat.ns);
 
 	if (misses && !watch->misses_partner)
 		watch->missed_since = now;
@@ -323,8 +331,8 @@ void client_watch_turn(struct client_watch *watch, struct instant now)
 	const struct timing timing = watch->settings.config->setup.timing;
 
 	/* The next heartbeat may come a little early. */
-	watch->tick_at = instant_minus(instant_plus(now, reach_tick(timing)),
-	                               span_divided(timing.heartbeat, 8));
+	watch->tick_at =
+	    instant_minus(instant_plus(now, reach_tick(timing)), span_divided(timing.heartbeat, 8));
 	for (unsigned i = 0; i < watch->count; i++) {
 		tick(watch, &watch->networks[i], now);
 		update_trouble(watch, &watch->networks[i]);
@@ -352,9 +360,11 @@ void client_watch_hear(struct client_watch *watch, const struct heartbeat *page,
 	}
 }
 
-const struct client_trouble *client_watch_trouble(const struct client_watch *watch, unsigned network)
+const struct client_trouble *client_watch_trouble(const struct client_watch *watch,
+                                                  unsigned network)
 {
-	return watch != nullptr && network < watch->count ? &watch->networks[network].trouble : nullptr;
+	return watch != nullptr && network < watch->count ? &watch->networks[network].trouble
+	                                                  : nullptr;
 }
 
 /* --- opening */
@@ -395,7 +405,8 @@ static unsigned add_addresses(const struct config *config, struct client_watch *
 			const struct config_resource *resource =
 			    &config->resources[config->roles[r].resources[i]];
 
-			if (is_watched(resource) && watch != nullptr && !add_address(watch, r, resource))
+			if (is_watched(resource) && watch != nullptr &&
+			    !add_address(watch, r, resource))
 				return 0;
 			count += is_watched(resource);
 		}

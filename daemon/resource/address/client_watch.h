@@ -38,9 +38,10 @@ void client_watch_hear(struct client_watch *watch, const struct heartbeat *page,
                        struct instant now);
 
 struct client_trouble {
-	bool is_outage; /* a role runs here, and clients do not reach it */
+	bool is_outage;                     /* a role runs here, and clients do not reach it */
 	char text[CLIENT_WATCH_TEXT_BYTES]; /* "" if the network has no trouble */
 };
 
 /* Returns what is wrong on the network with that number, or a null pointer after the last network. */
-const struct client_trouble *client_watch_trouble(const struct client_watch *watch, unsigned network);
+const struct client_trouble *client_watch_trouble(const struct client_watch *watch,
+                                                  unsigned network);

@@ -211,9 +211,10 @@ static void frame_solicitation(struct frame *frame, const uint8_t mac[6], const 
                                const uint8_t *source)
 {
 	uint8_t from[16] = {0xfe, 0x80}, to[16] = {0xff, 0x02, [11] = 1, [12] = 0xff};
-	const struct discovery discovery = {
-	    .type = SOLICITATION, .option = OPTION_SOURCE_MAC,
-	    .from = source != NULL ? source : from, .to = to};
+	const struct discovery discovery = {.type = SOLICITATION,
+	                                    .option = OPTION_SOURCE_MAC,
+	                                    .from = source != NULL ? source : from,
+	                                    .to = to};
 	memcpy(from + 8, mac, 3);
 	from[8] ^= 2; /* invert the universal/local bit (RFC 4291, appendix A) */
 	from[11] = 0xff;

@@ -118,7 +118,8 @@ static bool is_permanent(const struct request *request)
 static bool resolves(const struct request *request)
 {
 	MIB_IPNET_ROW2 row = {.Address = request->to, .InterfaceIndex = request->link};
-	return !is_permanent(request) && request->api->resolve(&row, &request->source) == NO_ERROR &&
+	return !is_permanent(request) &&
+	       request->api->resolve(&row, &request->source) == NO_ERROR &&
 	       row.State == NlnsReachable;
 }
 
