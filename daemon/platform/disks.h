@@ -10,7 +10,7 @@
 #include "proto/policy/disk_verdict.h"
 
 /* Examines the file system of a path, or the block device that the path names. With `syncs` it also
- * waits for a request to the device, without creating or changing any file. Nothing stays open. May
+ * waits for a request to the device, without leaving or changing any file. Nothing stays open. May
  * block forever, even for a process that is killed; callable from any thread. */
 struct disk_sample platform_disk_probe(const char *path, bool syncs);
 

@@ -27,8 +27,8 @@ enum last_exit {
 struct cause_host {
 	enum last_exit last_exit;
 	const void *context;
-	/* Returns the end of the sentence for CAUSE_FAILED, CAUSE_PENALTY, CAUSE_DISK or an unfit node, such as
-	 * "eth0 has no carrier", or "". The text is borrowed until the next call. */
+	/* Returns the end of the sentence for CAUSE_FAILED, CAUSE_PENALTY, CAUSE_DISK or an unfit
+	 * node, such as "eth0 has no carrier", or "". The text is borrowed until the next call. */
 	const char *(*detail)(const void *context, uint8_t role, enum cause_code code);
 };
 

@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Probes a file system with a chown(2) that names neither owner nor group, and an fsync(2). That
- * changes only the ctime of a directory, but it waits for a frozen file system, fails on a
- * read-only one, and makes the journal write to the device. Unlike a temporary file, it needs no
- * space and no permission, causes no inotify event of a change, and does not prevent a remount.
+ * Probes a file system by writing and syncing a block of a file that has no name. Programs that
+ * watch a directory see such a file, so it is put above the role's directory where possible.
+ *
+ * Otherwise the probe is a chown(2) that names neither owner nor group, and an fsync(2). That needs
+ * no space and no permission, and changes only the ctime of a directory. It waits for a frozen file
+ * system, fails on a read-only one, and makes the journal write to the device. But it does not
+ * queue behind the writes of data, so it can miss a disk that is only slow.
  */
 #include "daemon/platform/disks.h"
 
@@ -123,30 +126,51 @@ static bool is_read_only(int directory)
 	return fstatvfs(directory, &facts) != 0 || (facts.f_flag & ST_RDONLY) != 0;
 }
 
-/* Replaces the directory by the highest one of its file system that can be opened and is writable,
- * so that not even a ctime changes among the role's files. */
-static int climb(int directory)
+static bool is_usable(int directory, bool must_write)
+{
+	return must_write ? faccessat(directory, ".", W_OK, 0) == 0 : !is_read_only(directory);
+}
+
+/* Replaces the directory by the highest usable one of its file system, to keep away from the role's
+ * files. Returns whether there was a higher one. */
+static bool climb(int *directory, bool must_write)
 {
 	struct stat here, above;
+	bool has_climbed = false;
 
-	while (fstat(directory, &here) == 0 && fstatat(directory, "..", &above, 0) == 0 &&
+	while (fstat(*directory, &here) == 0 && fstatat(*directory, "..", &above, 0) == 0 &&
 	       above.st_dev == here.st_dev && above.st_ino != here.st_ino) {
-		const int parent = openat(directory, "..", DIRECTORY_FLAGS);
+		const int parent = openat(*directory, "..", DIRECTORY_FLAGS);
 
 		if (parent < 0)
 			break;
-		const bool is_usable = !is_read_only(parent);
-
-		(void)close(is_usable ? directory : parent);
-		if (!is_usable)
+		if (!is_usable(parent, must_write)) {
+			(void)close(parent);
 			break;
-		directory = parent;
+		}
+		(void)close(*directory);
+		*directory = parent;
+		has_climbed = true;
 	}
-	return directory;
+	return has_climbed;
 }
 
-/* A read-only mount, such as a sandbox has, still waits for a frozen file system, and for the
- * device's cache. */
+static bool write_block(int directory, struct disk_sample *sample)
+{
+	static const char block[BLOCK_BYTES] = "failoverd";
+	const int file = openat(directory, ".", O_TMPFILE | O_WRONLY | O_EXCL | O_CLOEXEC, 0);
+
+	if (file < 0)
+		return false;
+	const bool is_written = write(file, block, sizeof block) >= 0 && fdatasync(file) == 0;
+
+	if (!is_written)
+		note_error(sample, errno);
+	(void)close(file);
+	return is_written;
+}
+
+/* A read-only mount, such as a sandbox has, still waits for a frozen file system. */
 static void synchronize(const char *path, struct disk_sample *sample)
 {
 	int directory = open(path, DIRECTORY_FLAGS);
@@ -156,11 +180,15 @@ static void synchronize(const char *path, struct disk_sample *sample)
 			note_error(sample, errno);
 		return;
 	}
-	directory = climb(directory);
-	if (fchown(directory, (uid_t)-1, (gid_t)-1) != 0)
-		note_error(sample, errno);
-	if (fsync(directory) != 0)
-		note_error(sample, errno);
+	const bool is_aside = climb(&directory, true) || (sample->traits & SAMPLE_MOUNT_POINT) != 0;
+
+	if (!is_aside || !write_block(directory, sample)) {
+		(void)climb(&directory, false);
+		if (fchown(directory, (uid_t)-1, (gid_t)-1) != 0)
+			note_error(sample, errno);
+		if (fsync(directory) != 0)
+			note_error(sample, errno);
+	}
 	(void)close(directory);
 }
 

@@ -7,8 +7,8 @@
 #include <string.h>
 
 #include "config/command.h"
-#include "config/option.h"
 #include "config/mount.h"
+#include "config/option.h"
 #include "config/value.h"
 
 bool disk_paths_add(struct disk_paths *list, enum disk_use use, const char *path)

@@ -23,7 +23,7 @@ struct disk_watcher_settings {
 	struct log *log;
 	struct handover *handover;
 	void *context;
-	/* Reports the conditions CONDITION_DISK_SICK, CONDITION_DISK_WEAK and CONDITION_DISK_LOW. */
+	/* Reports CONDITION_DISK_SICK, CONDITION_DISK_WEAK and CONDITION_DISK_LOW. */
 	fitness_hook *fitness;
 	/* Reports a change for EVENT_DISKS, after the conditions that explain it. */
 	void (*found)(void *context, uint8_t role, struct role_disks found);

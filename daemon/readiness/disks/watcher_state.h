@@ -39,7 +39,7 @@ struct watch_path {
 	bool is_dropped; /* it is no longer named, and is freed when its probe ends */
 	bool
 	    is_unsure; /* it may be on another file system by now, so it needs a probe of its own */
-	/* While record.is_probing: the path whose probe stands for this one, which may be itself. */
+	/* While record.is_probing: the path whose probe stands for this one; may be itself. */
 	struct watch_path *leader;
 	struct instant due_at, asked_at; /* of the next probe, and of the last of its own */
 	bool has_count;

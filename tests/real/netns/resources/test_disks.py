@@ -1,8 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """A plain service whose disk hangs, fills up or turns read-only, on the owner, a standby or all."""
 
+import contextlib
+import mmap
 import os
 import pathlib
+import signal
+import threading
 import time
 
 import pytest
@@ -57,6 +61,28 @@ def stays(cluster, seconds, node="alpha"):
     epoch = cluster.status(node).epoch("web")
     is_kept = cluster.holds_for(seconds, lambda: cluster.owner("web", node) == node)
     return is_kept and cluster.status(node).epoch("web") == epoch
+
+
+@contextlib.contextmanager
+def busy(directory, writers=20):
+    """Keeps so many writes in the queue of the device."""
+    is_over = threading.Event()
+
+    def write():
+        file = os.open(directory, os.O_TMPFILE | os.O_WRONLY | os.O_DIRECT)
+        while not is_over.wait(0.05):
+            os.pwrite(file, mmap.mmap(-1, 4096), 0)
+        os.close(file)
+
+    threads = [threading.Thread(target=write) for _ in range(writers)]
+    for thread in threads:
+        thread.start()
+    try:
+        yield
+    finally:
+        is_over.set()
+        for thread in threads:
+            thread.join()
 
 
 def probers(cluster, name):
@@ -119,7 +145,7 @@ def test_a_snapshot_moves_nothing_and_a_slow_disk_is_named(make, data):
         assert stays(cluster, 5)
     assert stays(cluster, 3)
     assert not cluster.said_anywhere("the disk of")
-    with disks["alpha"].throttle(1):
+    with busy(disks["alpha"].path), disks["alpha"].throttle(10):
         wait_shown(cluster, DEGRADED, f"on alpha, the disk of {data} is very slow")
         assert stays(cluster, VERDICT)
 
@@ -174,3 +200,11 @@ def test_probes_leave_no_trace_and_hold_no_file_system(make, data):
     assert not probers(cluster, "w1")
     assert cluster.members["beta"].host.run(["umount", data])[0] == 0
     assert cluster.holds_for(5, lambda: cluster.command("w1", "status")[0] == HEALTHY)
+
+
+def test_a_daemon_exits_while_its_probe_hangs(make, data):
+    cluster, disks = boot(make, data)
+    with disks["beta"].hang():
+        wait_shown(cluster, DEGRADED, f"on beta, the disk of {data} is hung")
+        cluster.end_daemon("beta", signal.SIGTERM)
+        cluster.wait_for(lambda: "beta" not in cluster.running(), "the daemon has exited", 5)
