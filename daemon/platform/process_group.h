@@ -8,9 +8,14 @@
 
 #include "daemon/platform/child.h"
 
-/* The processes that the system keeps together with a given one, whoever has started it. */
+enum { GROUP_PROGRAM_BYTES = 32 };
+
+/* The processes that belong with a given one, whoever has started it: those that the system keeps
+ * together with it, or else all that have its name and are not older. All zero if unknown. */
 struct process_group {
-	char name[CHILD_GROUP_BYTES]; /* "" if the group is unknown */
+	char name[CHILD_GROUP_BYTES]; /* "" if the system keeps no such group */
+	char program[GROUP_PROGRAM_BYTES];
+	uint64_t started; /* as in child_id */
 };
 
 struct group_fate {
@@ -18,8 +23,8 @@ struct group_fate {
 	bool has_killed; /* a process was killed, and has not finished exiting */
 };
 
-/* Finds the group of a running process. The group is unknown if the system keeps none, or cannot
- * show a pending kill. */
+/* Finds the group of a running process. The group is unknown if the system cannot show a pending
+ * kill. */
 struct process_group process_group_of(int64_t pid);
 /* Looks at every process of the group. Touches no disk. */
 struct group_fate process_group_fate(const struct process_group *group);

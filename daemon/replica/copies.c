@@ -12,6 +12,7 @@
 #include "config/digest.h"
 #include "config/replicated.h"
 #include "daemon/replica/copy.h"
+#include "proto/base/count.h"
 
 /* Room for the copies of one configuration, and for as many outgoing copies. */
 enum { COPIES_HERE_MAX = 2 * REPLICATED_ROLES_MAX };
@@ -202,6 +203,23 @@ void copies_receive(struct copies *copies, const struct message *message)
 {
 	for (unsigned i = 0; copies != NULL && i < copies->count; i++)
 		copy_receive(copies->all[i], message);
+}
+
+void copies_carry(struct copies *copies, struct handover *record, enum handover_direction direction)
+{
+	static const struct keyvalue_field fields[] = {
+	    {"only-processes", KEYVALUE_FLAG, offsetof(struct copy_server, is_only_processes),
+	     sizeof(bool)},
+	    {"group", KEYVALUE_TEXT, offsetof(struct copy_server, group.name), CHILD_GROUP_BYTES},
+	    {"program", KEYVALUE_TEXT, offsetof(struct copy_server, group.program),
+	     GROUP_PROGRAM_BYTES},
+	    {"started", KEYVALUE_BYTES, offsetof(struct copy_server, group.started), 8},
+	};
+	static const struct keyvalue_format format = {"server 1", fields, COUNT_OF(fields),
+	                                              COUNT_OF(fields)};
+	for (unsigned i = 0; copies != NULL && i < copies->count; i++)
+		handover_carry(record, direction, copies->all[i]->name, &format,
+		               &copies->all[i]->server);
 }
 
 bool copies_leave(struct copies *copies)

@@ -6,6 +6,7 @@
  */
 #pragma once
 
+#include "daemon/io/handover.h"
 #include "daemon/peers/udp/net.h"
 #include "daemon/readiness/host_role.h"
 #include "daemon/resource/callbacks.h"
@@ -59,6 +60,10 @@ void copies_close(struct copies *copies);
 void copies_update(struct copies *copies);
 /* Handles a request or a reply for a replication secret, and ignores other messages. */
 void copies_receive(struct copies *copies, const struct message *message);
+/* Saves or loads what is known of the servers' processes. A new worker cannot learn that from a
+ * driver that hangs. */
+void copies_carry(struct copies *copies, struct handover *record,
+                  enum handover_direction direction);
 /* Stops all copies; called during shutdown, once the roles are down. Returns false when no copy is
  * left to stop. */
 bool copies_leave(struct copies *copies);

@@ -682,7 +682,10 @@ void copy_hurry(struct copy *copy, struct span limit)
 	}
 	if (limit.ns == 0 && !copy->server.is_only_processes)
 		return;
-	if (limit.ns < span_ms(HURRY_LEAST_MS).ns)
+	/* The release may be long for the sake of another resource, and the replicas of a
+	 * synchronous server have all that it has acknowledged. */
+	if (limit.ns < span_ms(HURRY_LEAST_MS).ns ||
+	    (copy->server.is_only_processes && !copy->status.is_async))
 		limit = span_ms(HURRY_LEAST_MS);
 	copy->kill_at = instant_earlier(copy->kill_at, instant_plus(platform_now(), limit));
 	if (!copy->has_killed)

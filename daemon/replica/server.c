@@ -25,7 +25,9 @@ void copy_server_forget(struct copy_server *server)
 
 struct server_facts copy_server_look(struct copy_server *server)
 {
-	const struct group_fate fate = process_group_fate(&server->group);
+	const struct group_fate fate =
+	    server->is_gone ? (struct group_fate){} : process_group_fate(&server->group);
+	server->is_gone = !fate.may_run && !fate.has_killed;
 	if (!server->is_stuck)
 		server->stuck_since = platform_now();
 	server->is_stuck = fate.has_killed;

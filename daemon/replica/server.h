@@ -16,6 +16,7 @@ struct copy_server {
 	struct process_group group; /* the group of `pid` */
 	bool is_stuck;              /* killed processes remained at the last look */
 	struct instant stuck_since;
+	bool is_gone; /* the group was seen empty, so it needs no further look */
 };
 
 /* Takes the key `process` of a status; `pid` is 0 if the key was absent. */

@@ -15,6 +15,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/readiness/host_role.h"
 #include "daemon/readiness/match/matcher.h"
+#include "daemon/replica/copies.h"
 #include "daemon/resource/engine/reannounce.h"
 #include "daemon/worker/refused_log.h"
 #include "proto/wire/admission.h"
@@ -122,5 +123,6 @@ void observations_carry(const struct observed_parts *parts, enum handover_direct
 		carry_endpoints(parts, i, direction);
 	matcher_carry(parts->matcher, parts->handover, direction);
 	notifier_carry(parts->notifier, parts->handover, direction);
+	copies_carry(parts->copies, parts->handover, direction);
 	carry_faults(parts, direction);
 }

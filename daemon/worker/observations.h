@@ -7,7 +7,7 @@
 #include "daemon/io/handover.h"
 
 /* The parts of the worker whose observations are carried over. All pointers are borrowed for the
- * call. `matcher` and `notifier` may be NULL. */
+ * call. `matcher`, `notifier` and `copies` may be NULL. */
 struct observed_parts {
 	const struct setup *setup;
 	struct handover *handover;
@@ -18,6 +18,7 @@ struct observed_parts {
 	struct fencer *fencer;
 	struct matcher *matcher;
 	struct notifier *notifier;
+	struct copies *copies;
 };
 
 /* Loads or saves what the parts have observed; see handover_carry. Does not block. */

@@ -413,6 +413,7 @@ bool daemon_run(struct daemon *daemon)
 	    .reannounce = &daemon->reannounce,
 	    .fencer = &daemon->fencer,
 	    .matcher = daemon->matcher,
+	    .copies = daemon->copies,
 	    .notifier = daemon->notifier,
 	};
 

@@ -41,6 +41,7 @@
 #include <stddef.h>
 
 #include "proto/lease/record.h"
+#include "proto/policy/disk_health.h"
 #include "proto/replica/copy.h"
 #include "proto/replica/probation.h"
 #include "proto/replica/progress.h"
@@ -310,6 +311,18 @@ static bool is_on_its_way(const struct member *m, uint8_t r, const struct role_r
 	       (m->roles[r].claim.policy.cause == START_MOVE && report->effect != BARS_UNTIL_RETRY);
 }
 
+/* A primary whose disk hangs may count writes that it cannot send. To drop the replica for that lag
+ * would leave no node to take over. So while only the replica's disks are known to work, it may lag
+ * until the verdict on the primary's is in. */
+static struct span lag_limit(const struct member *m, uint8_t r, uint8_t p)
+{
+	const struct span max_lag = m->setup->roles[r].max_lag;
+	const bool is_own_fault = !m->roles[r].replication.status.is_async &&
+	                          !set_has(m->peers[m->setup->self].disks.working, r) &&
+	                          set_has(m->peers[p].disks.working, r);
+	return is_own_fault ? span_plus(max_lag, span_ms(DISK_VERDICT_MS)) : max_lag;
+}
+
 static enum stale_reason judge_replica(const struct member *m, uint8_t r, uint8_t p,
                                        const struct role_report *report)
 {
@@ -327,7 +340,7 @@ static enum stale_reason judge_replica(const struct member *m, uint8_t r, uint8_
 	if (!status->is_async && !set_has(status->connected, p) &&
 	    (progress->was_connected || !is_on_its_way(m, r, report)))
 		return STALE_DISCONNECTED;
-	if (progress_lag(progress, status).ns > m->setup->roles[r].max_lag.ns)
+	if (progress_lag(progress, status).ns > lag_limit(m, r, p).ns)
 		return set_has(status->connected, p) ? STALE_LAGGING : STALE_DISCONNECTED;
 	return STALE_NOT;
 }

@@ -9,7 +9,7 @@ REWIND, RESTORES = "proto/replica/rewind.c", ("proto/rewind", "sim:replicas")
 OWNER = ("proto/in_sync", "sim:replicas")
 REPLICA = ("proto/copy", "sim:replicas")
 
-SILENCE, SILENT = "proto/replica/silence.c", ("proto/silence", "sim:hung-disks")
+SILENCE, SILENT = "proto/replica/silence.c", ("proto/silence",)
 
 REPLICAS = [
     Mutant(
@@ -34,7 +34,7 @@ REPLICAS = [
         "return server.is_only_processes &&",
         "return",
         "a primary that is more than processes, as with DRBD, needs its demotion",
-        ("proto/silence",),
+        SILENT,
     ),
     Mutant(
         "slow-replica-returns-at-once",

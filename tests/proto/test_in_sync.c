@@ -7,6 +7,7 @@
 #include <check.h>
 #include <stdlib.h>
 
+#include "proto/policy/disk_health.h"
 #include "proto/policy/election.h"
 #include "proto/replica/copy.h"
 #include "proto/state/peers.h"
@@ -171,6 +172,25 @@ START_TEST(a_member_that_lags_or_is_not_awaited_is_dropped)
 	free(s);
 	s = replicated_primary("AB");
 	hear_of_b(s, "", POSITION, POSITION);
+	ck_assert_uint_eq(replicated_set(s), letters("A"));
+	free(s);
+}
+END_TEST
+
+START_TEST(a_lag_that_the_primarys_disk_may_cause_waits_for_the_verdict_on_that_disk)
+{
+	struct solo *s = replicated_primary("AB");
+	s->m.peers[B].disks.working = role_bit(CLAIM_ROLE);
+	hear_of_b(s, "B", 2000, POSITION);
+	solo_wait(s, MAX_LAG_MS + DISK_VERDICT_MS);
+	solo_hear(s, "BC");
+	hear_of_b(s, "B", 2000, POSITION);
+	ck_assert_uint_eq(replicated_set(s), letters("AB"));
+	if (_i == 0)
+		solo_wait(s, 1);
+	else
+		s->m.peers[A].disks.working = role_bit(CLAIM_ROLE);
+	hear_of_b(s, "B", 2000, POSITION);
 	ck_assert_uint_eq(replicated_set(s), letters("A"));
 	free(s);
 }
@@ -422,8 +442,13 @@ int main(void)
 	    a_seed_names_the_copy_only_when_that_has_its_new_id,
 	    a_move_waits_for_its_target_to_be_in_the_set_and_for_a_checkpoint,
 	};
-	return suite_run(&(struct suite){.name = "in_sync",
-	                                 .loops = {{a_replica_that_may_be_rebuilt_is_not_added, 2},
-	                                           {an_owner_that_hears_nobody_drops_nobody, 2}}},
-	                 tests);
+	return suite_run(
+	    &(struct suite){
+		.name = "in_sync",
+		.loops =
+		    {{a_replica_that_may_be_rebuilt_is_not_added, 2},
+	             {an_owner_that_hears_nobody_drops_nobody, 2},
+	             {a_lag_that_the_primarys_disk_may_cause_waits_for_the_verdict_on_that_disk,
+	              2}}},
+	    tests);
 }

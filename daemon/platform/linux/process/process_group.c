@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The group of a process is its control group. Each thread is examined, because the first thread of
- * a process may have exited while others run.
+ * The group of a process is its control group, if it has one apart from the daemon. Otherwise its
+ * forks are found by their name, which they keep when their parent has exited. That may find too
+ * many, and then only delays a proof. Each thread is examined, because the first thread of a
+ * process may have exited while others run.
  */
 #include "daemon/platform/process_group.h"
 
@@ -21,9 +23,29 @@ struct census {
 	uint64_t digest; /* of the ids of the threads */
 };
 
+/* Returns false, with errno set, if the name cannot be read. */
+static bool read_program(int64_t pid, char program[GROUP_PROGRAM_BYTES])
+{
+	char path[48];
+	(void)snprintf(path, sizeof path, "/proc/%" PRId64 "/comm", pid);
+	FILE *file = fopen(path, "re");
+	if (file == nullptr)
+		return false;
+	const bool is_read = fgets(program, GROUP_PROGRAM_BYTES, file) != nullptr;
+	(void)fclose(file);
+	errno = ESRCH;
+	if (is_read)
+		program[strcspn(program, "\n")] = '\0';
+	return is_read;
+}
+
 struct process_group process_group_of(int64_t pid)
 {
-	struct process_group group;
+	struct process_group group = {};
+	struct process first;
+	if (!procfs_query(pid, &first) || !read_program(pid, group.program))
+		return (struct process_group){};
+	group.started = first.started;
 	cgroup_find(pid, group.name);
 	return group;
 }
@@ -31,14 +53,54 @@ struct process_group process_group_of(int64_t pid)
 static void examine(int64_t id, struct census *census)
 {
 	struct process thread;
+	const bool is_seen = id > 0 && procfs_query(id, &thread);
+	if (is_seen && thread.state == 'Z')
+		return;
 	census->digest = census->digest * 1'000'003 + (uint64_t)id;
-	if (id > 0 && procfs_query(id, &thread) && thread.is_killed)
+	if (is_seen && thread.is_killed)
 		census->fate.has_killed = true;
 	else
 		census->fate.may_run = true;
 }
 
-static struct census take_census(const char *group)
+static void examine_threads(int64_t pid, struct census *census)
+{
+	char path[48];
+	(void)snprintf(path, sizeof path, "/proc/%" PRId64 "/task", pid);
+	DIR *threads = opendir(path);
+	if (threads == nullptr) {
+		census->fate.may_run = true;
+		return;
+	}
+	for (const struct dirent *entry; (entry = readdir(threads)) != nullptr;)
+		if (entry->d_name[0] != '.')
+			examine(strtoll(entry->d_name, nullptr, 10), census);
+	(void)closedir(threads);
+}
+
+static struct census count_by_name(const struct process_group *group)
+{
+	struct census census = {};
+	DIR *all = opendir("/proc");
+	if (all == nullptr)
+		return (struct census){.fate.may_run = true};
+	for (const struct dirent *entry; (entry = readdir(all)) != nullptr;) {
+		const int64_t pid = strtoll(entry->d_name, nullptr, 10);
+		char program[GROUP_PROGRAM_BYTES];
+		struct process process;
+		if (pid <= 0)
+			continue;
+		if (!read_program(pid, program))
+			census.fate.may_run |= errno != ENOENT && errno != ESRCH;
+		else if (strcmp(program, group->program) == 0 &&
+		         (!procfs_query(pid, &process) || process.started >= group->started))
+			examine_threads(pid, &census);
+	}
+	(void)closedir(all);
+	return census;
+}
+
+static struct census count_control_group(const char *group)
 {
 	char path[CHILD_GROUP_BYTES + 32], line[32];
 	struct census census = {};
@@ -53,16 +115,21 @@ static struct census take_census(const char *group)
 	return census;
 }
 
+static struct census take_census(const struct process_group *group)
+{
+	return group->name[0] != '\0' ? count_control_group(group->name) : count_by_name(group);
+}
+
 /* A thread may have started another before it was killed, but not after. So the list is complete if
  * it is the same again once all its threads were seen to be killed. */
 struct group_fate process_group_fate(const struct process_group *group)
 {
-	if (group->name[0] == '\0')
+	if (group->program[0] == '\0')
 		return (struct group_fate){.may_run = true};
 	blocking_begin("the state of a server's processes");
-	struct census census = take_census(group->name);
+	struct census census = take_census(group);
 	if (!census.fate.may_run) {
-		const struct census again = take_census(group->name);
+		const struct census again = take_census(group);
 		census.fate.may_run = again.fate.may_run || again.digest != census.digest;
 	}
 	blocking_end();
