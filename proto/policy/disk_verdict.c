@@ -157,12 +157,12 @@ enum disk_fault disk_record_fault(const struct disk_record *record, struct insta
  * hang, which has had its own name. */
 static void note_duration(struct disk_record *record, struct instant now)
 {
-	if (has_lasted(record->moved_at, DISK_PATIENCE_MS, now)) {
-		record->slow_since = INSTANT_NEVER;
-	} else if (has_lasted(record->began_at, SLOW_PROBE_MS, now)) {
+	const bool was_hung = has_lasted(record->moved_at, DISK_PATIENCE_MS, now);
+
+	if (!was_hung && has_lasted(record->began_at, SLOW_PROBE_MS, now)) {
 		record->slow_since = instant_earlier(record->slow_since, record->began_at);
 		record->quick_probes = 0;
-	} else if (++record->quick_probes >= QUICK_PROBES ||
+	} else if (was_hung || ++record->quick_probes >= QUICK_PROBES ||
 	           !has_lasted(record->slow_since, DISK_PATIENCE_MS, record->began_at)) {
 		record->slow_since = INSTANT_NEVER;
 	}
