@@ -12,7 +12,7 @@ import time
 import pytest
 
 from lab import Role
-from lab.disks import give_disks, why_impossible, why_no_throttle
+from lab.disks import Disk, give_disks, why_impossible, why_no_throttle
 
 pytestmark = pytest.mark.skipif(bool(why_impossible()), reason=str(why_impossible()))
 
@@ -208,3 +208,23 @@ def test_a_daemon_exits_while_its_probe_hangs(make, data):
         wait_shown(cluster, DEGRADED, f"on beta, the disk of {data} is hung")
         cluster.end_daemon("beta", signal.SIGTERM)
         cluster.wait_for(lambda: "beta" not in cluster.running(), "the daemon has exited", 5)
+
+
+def test_a_file_system_that_moves_with_the_role_is_not_left_when_it_is_full(make, data, tmp_path):
+    if not os.path.exists("/usr/lib/ocf/resource.d/heartbeat/Filesystem"):
+        pytest.skip("resource-agents is not installed")
+    data.mkdir()
+    mount = {"type": "ocf", "agent": "ocf:heartbeat:Filesystem", "param.directory": data}
+    # The machines share one kernel, so two mounts of the device cannot harm it.
+    mount["accept_overlap"] = "yes"
+    cluster = make(roles=[Role("web", resources={"mount": mount})])
+    disk = Disk(cluster.lab, "alpha", tmp_path / "shared", 64)
+    cluster.roles[0].resources["mount"] |= {"param.device": disk.device, "param.fstype": "ext4"}
+    cluster.write_configuration()
+    cluster.boot().wait_up("web", "alpha")
+    with disk.fill():
+        wait_shown(cluster, UNHEALTHY, f"on alpha, the disk of {data} is full")
+        assert stays(cluster, VERDICT)
+        cluster.must("w1", "move", "web", "beta")
+        wait_shown(cluster, UNHEALTHY, f"on beta, the disk of {data} is full")
+        assert "on alpha, the disk" not in cluster.command("w1", "status")[1]
