@@ -463,6 +463,9 @@ def launch() -> None:
         return
     try:
         os.setsid()
+        # Without a control group, the daemon tells the agent from the verbs by its name.
+        with contextlib.suppress(OSError), open("/proc/self/comm", "w") as name:
+            name.write(f"agent-{os.getpid()}")
         for descriptor in range(3):
             os.dup2(os.open(os.devnull, os.O_RDWR), descriptor)
         agent = Agent()  # in the child: SO_PEERCRED reports the socket's creator
