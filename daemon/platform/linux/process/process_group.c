@@ -136,24 +136,6 @@ struct group_fate process_group_fate(const struct process_group *group)
 	return census.fate;
 }
 
-/* A zombie has no thread that could run. */
-static void examine_threads(int64_t pid, struct census *census)
-{
-	char path[48];
-	struct process thread;
-	(void)snprintf(path, sizeof path, "/proc/%" PRId64 "/task", pid);
-	DIR *threads = opendir(path);
-	census->fate.may_run |= threads == nullptr;
-	for (const struct dirent *entry;
-	     threads != nullptr && (entry = readdir(threads)) != nullptr;) {
-		const int64_t id = strtoll(entry->d_name, nullptr, 10);
-		if (id > 0 && !(procfs_query(id, &thread) && thread.state == 'Z'))
-			examine(id, census);
-	}
-	if (threads != nullptr)
-		(void)closedir(threads);
-}
-
 static struct census take_session_census(int64_t session)
 {
 	struct census census = {};
@@ -171,15 +153,16 @@ static struct census take_session_census(int64_t session)
 }
 
 /* A child without a control group is found by its session. */
+static struct census take_child_census(const struct child_id *id)
+{
+	return id->group[0] != '\0' ? count_control_group(id->group) : take_session_census(id->pid);
+}
+
 struct group_fate process_group_fate_of_child(const struct child_id *id)
 {
-	struct process_group group;
-	memcpy(group.name, id->group, sizeof group.name);
-	if (group.name[0] != '\0')
-		return process_group_fate(&group);
 	blocking_begin("the state of a resource's processes");
-	struct census census = take_session_census(id->pid);
-	const struct census again = take_session_census(id->pid);
+	struct census census = take_child_census(id);
+	const struct census again = take_child_census(id);
 	blocking_end();
 	census.fate.may_run |= again.fate.may_run || again.digest != census.digest;
 	return census.fate;
