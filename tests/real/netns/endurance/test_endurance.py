@@ -25,11 +25,13 @@ TRIAL_MINUTES = 10
 DISK_GB = 15
 SCALE, CLIENTS = 20, 16
 #: The package's memory, and a checkpoint at least every 30 seconds. A replica that falls behind
-#: cannot fill the disk with WAL.
+#: cannot fill the disk with WAL. Without wal_keep_size, a checkpoint can remove the first segment
+#: of a base backup before the backup has its slot.
 SETTINGS = """shared_buffers = 128MB
 checkpoint_timeout = 30s
 max_wal_size = 256MB
 max_slot_wal_keep_size = 2GB
+wal_keep_size = 256MB
 """
 LOGIN = f"-h {ADDRESS} -U postgres"
 #: Each command is repeated with that pause in seconds, and writes to $OUT on the primary's disk.
