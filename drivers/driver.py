@@ -123,9 +123,20 @@ def check_writable(directory: str) -> None:
     """Raises Failure if the directory is not writable. The messages omit the path, because the
     daemon hides the values of parameters in everything that it shows."""
     if os.statvfs(directory).f_flag & os.ST_RDONLY:
-        raise Failure("the directory is read-only: add it to ReadWritePaths= of failoverd.service")
+        raise Failure(
+            "the directory is read-only: add it to ReadWritePaths= of failoverd.service, "
+            "or repair its file system"
+        )
     if not os.access(directory, os.W_OK, effective_ids=True):
         raise Failure(f"user {os.geteuid()} cannot write to the directory: set `user` to its owner")
+
+
+def why_unwritable(directory: str) -> "Failure | None":
+    try:
+        check_writable(directory)
+    except Failure as failure:
+        return failure
+    return None
 
 
 if TYPE_CHECKING:

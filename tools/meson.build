@@ -38,6 +38,8 @@ tools_sources = import_sources + files(
   'check/timing.c',
   'check/trial.c',
   'check/witness_trial.c',
+  'check_driver/client.c',
+  'check_driver/disks.c',
   'check_driver/trial.c',
   'client/await.c',
   'client/client.c',

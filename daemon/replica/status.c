@@ -223,8 +223,9 @@ static void read_line(struct status_reader *reader, bool is_whole)
 	if (strncmp(name, REPLICA, strlen(REPLICA)) == 0)
 		read_replica(reader, name + strlen(REPLICA), value, is_whole);
 	/* A path that cannot be watched is no reason to distrust the positions. */
-	if (strncmp(name, DISK, strlen(DISK)) == 0 && is_whole)
-		(void)disk_paths_add(&reader->disks, ROLE_STORES, value);
+	if (strncmp(name, DISK, strlen(DISK)) == 0)
+		reader->has_unusable_disk |=
+		    !is_whole || !disk_paths_add(&reader->disks, ROLE_STORES, value);
 	for (unsigned i = 0; i < sizeof keys / sizeof *keys; i++) {
 		if (strcmp(name, keys[i].name) != 0)
 			continue;

@@ -22,6 +22,7 @@ struct status_reader {
 	bool is_unready;                  /* the driver has printed ready=no */
 	bool is_recovering;               /* the driver has printed recovering=yes */
 	bool fails_to_archive;            /* the driver has printed archiving-fails=yes */
+	bool has_unusable_disk;           /* a key disk.NAME was left out of `disks` */
 	bool can_reside;                  /* the driver has printed resident=yes */
 	uint64_t process;                 /* the value of process=; 0 if the driver names none */
 	uint64_t max_nodes;      /* the value of max-nodes=; 0 if the driver names no limit */

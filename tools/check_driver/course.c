@@ -4,6 +4,8 @@
  * against failoverd-driver(7). The check stops at the first failure, because each step builds on
  * the previous one.
  */
+#include "tools/check_driver/course.h"
+
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,19 +16,14 @@
 #include "daemon/main/options.h"
 #include "daemon/platform/platform.h"
 #include "proto/member.h"
-#include "tools/check_driver/trial.h"
+#include "tools/check_driver/disks.h"
 
 static const struct cli_option driver_client = {
     .name = "--client",
     .value = "PROGRAM",
     .help = "test client that writes and reads the replicated data"};
 
-enum {
-	ASK_AGAIN_MS = 100,
-	/* How long a write that ought to block is watched. */
-	BLOCKED_MS = 2000,
-	VALUE_BYTES = 32,
-};
+enum { ASK_AGAIN_MS = 100 };
 
 /* The conditions that a step may require. The step is skipped if they do not hold. */
 enum need {
@@ -37,23 +34,7 @@ enum need {
 	NO_STOPPED_PRIMARY = 1 << 4,
 	KILLED = 1 << 5,  /* killing the processes has stopped the replica */
 	REWINDS = 1 << 6, /* some status of beta has reported rewinds-at-start=yes */
-};
-
-struct course {
-	struct driver_trial trial;
-	const char *client;                 /* the --client program, or NULL */
-	struct copy_status last[INSTANCES]; /* each copy's last status; state 0 if there was none */
-	uint64_t highest_durable[INSTANCES];
-	bool can_reside[INSTANCES];
-	/* the resident drivers; NULL if each verb runs as a new process */
-	struct trial_run *residents[INSTANCES];
-	bool has_started, has_run, is_async, is_killed, rewinds;
-	bool is_incomplete;        /* a step could not establish its condition */
-	uint64_t mark;             /* the position that the replica has to reach */
-	unsigned writes;           /* the number of writes so far */
-	unsigned given_up;         /* the number of a write that may be missing, or 0 */
-	struct trial_run *blocked; /* the client process of a blocked write; owned */
-	struct error error;
+	MODES = 1 << 7,   /* the scratch directory could be made unwritable */
 };
 
 struct step {
@@ -67,11 +48,6 @@ struct step {
 	const char *title;
 	unsigned needs;
 };
-
-static uint8_t other_of(uint8_t instance)
-{
-	return instance == ALPHA ? BETA : ALPHA;
-}
 
 static const char *name_of(const struct course *course, uint8_t instance)
 {
@@ -90,6 +66,10 @@ static enum code accept_status(struct course *course, uint8_t on,
 
 	course->last[on] = *status;
 	course->can_reside[on] = reader->can_reside;
+	course->disks[on] = reader->disks;
+	if (reader->disks.count == 0 && course->without_disks == COPY_UNKNOWN)
+		course->without_disks = status->state;
+	TRY(disks_check_paths(reader, error));
 	if (status->state == COPY_STOPPED_PRIMARY && status->position == 0)
 		return error_set(error, CODE_INVALID,
 		                 "the driver reported state=stopped-primary without a position");
@@ -406,162 +386,82 @@ static enum code judge_killed(struct course *course, const struct step *step)
 	                       name_of(course, step->on), copy_word(course->last[step->on].state));
 }
 
+static enum code kill_servers(struct course *course, uint8_t on)
+{
+	trial_kill_all(&course->trial);
+	memset(course->residents, 0, sizeof course->residents);
+	return await_status(course, &(struct step){.on = on}, judge_killed);
+}
+
 /* Kills both servers. A server that the kernel or a service manager runs cannot be killed from
  * here, which is not the driver's fault. */
 static enum code check_killed(struct course *course, uint8_t on)
 {
-	trial_kill_all(&course->trial);
-	memset(course->residents, 0, sizeof course->residents);
-	const enum code code = await_status(course, &(struct step){.on = on}, judge_killed);
+	const enum code code = kill_servers(course, on);
 
 	course->is_killed = code == CODE_OK;
 	return code == CODE_TIMEOUT && course->last[on].state == COPY_REPLICA ? CODE_UNSUPPORTED
 	                                                                      : code;
 }
 
-/* --- the client */
+/* --- disks */
 
-static void name_value(const struct course *course, unsigned number, char value[VALUE_BYTES])
+static enum code check_disks(struct course *course, uint8_t on)
 {
-	(void)snprintf(value, VALUE_BYTES, "v%08" PRIx32 "n%u", course->trial.data, number);
-}
-
-/* Starts the client program. `value` is NULL for an action that takes none. */
-static struct trial_run *start_client(struct course *course, uint8_t on, const char *action,
-                                      const char *value)
-{
-	struct command command = {0};
-
-	command_add(&command, course->client);
-	command_add(&command, action);
-	if (value != NULL)
-		command_add(&command, value);
-	return trial_start(&course->trial, on, &command, NULL, "", &course->error);
-}
-
-static struct trial_run *start_write(struct course *course, uint8_t on)
-{
-	char value[VALUE_BYTES];
-
-	name_value(course, ++course->writes, value);
-	return start_client(course, on, "write", value);
-}
-
-/* Waits for the client, checks its result, and frees `run`, which is NULL if the client could not
- * be started. */
-static enum code finish_client(struct course *course, struct trial_run *run)
-{
-	enum code code = CODE_OK;
-
-	if (run == NULL)
-		return CODE_SYSTEM;
-	if (!trial_wait(&course->trial, run, course->trial.limit))
-		code = error_set(&course->error, CODE_TIMEOUT,
-		                 "the test client did not finish within --timeout");
-	else if (!run->end.exited || run->end.status != 0)
-		code = error_set(&course->error, CODE_INVALID, "the test client failed: %s",
-		                 run->lines.last);
-	else if (run->sought != NULL && !run->has_sought)
-		code = error_set(
-		    &course->error, CODE_NOT_FOUND,
-		    "the acknowledged write %s is lost: the test client cannot read it back",
-		    run->sought);
-	(void)trial_finish(&course->trial, run, false);
-	return code;
-}
-
-static enum code check_write(struct course *course, uint8_t on)
-{
-	return finish_client(course, start_write(course, on));
-}
-
-static enum code check_blocked(struct course *course, uint8_t on)
-{
-	course->blocked = start_write(course, on);
-	if (course->blocked == NULL)
-		return CODE_SYSTEM;
-	if (!trial_wait(&course->trial, course->blocked, span_ms(BLOCKED_MS)))
-		return CODE_OK;
-	return error_set(
-	    &course->error, CODE_INVALID,
-	    "the write %s, but should have blocked while the synchronous replica was stopped",
-	    course->blocked->end.status == 0 ? "was acknowledged" : "failed");
-}
-
-static enum code check_released(struct course *course, uint8_t on)
-{
-	struct trial_run *run = course->blocked;
-
-	(void)on;
-	course->blocked = NULL;
-	return finish_client(course, run);
-}
-
-static enum code check_given_up(struct course *course, uint8_t on)
-{
-	if (check_released(course, on) == CODE_OK)
+	if (course->without_disks != COPY_UNKNOWN)
 		return error_set(&course->error, CODE_INVALID,
-		                 "the blocked write was acknowledged, although no replica has it");
-	course->given_up = course->writes;
-	return CODE_OK;
+		                 "a status with state=%s has no line like disk.data=PATH, so "
+		                 "failoverd would not notice a hung, full or read-only disk",
+		                 copy_word(course->without_disks));
+	return disks_check_coverage(&course->disks[on], course->trial.directories[on],
+	                            &course->error);
 }
 
-static enum code check_refused(struct course *course, uint8_t on)
+/* Checks that the copy has neither lost its id nor asks for a rebuild. */
+static enum code check_intact(struct course *course, uint8_t on)
 {
-	const enum code code = finish_client(course, start_client(course, on, "write", "refused"));
+	const struct copy_status *status = &course->last[on];
 
+	TRY(ask_status(course, on, course->trial.data));
+	if (status->data == course->trial.data && status->state != COPY_EMPTY &&
+	    status->state != COPY_DIVERGED)
+		return CODE_OK;
+	return error_set(&course->error, CODE_INVALID,
+	                 "state=%s%s, so failoverd would replace intact data",
+	                 copy_word(status->state), status->data == 0 ? " without an id" : "");
+}
+
+/* Ends a primary as the daemon does on a sick disk. The verb may fail, because the daemon then
+ * kills the server. */
+static enum code demote_unwritable(struct course *course, uint8_t on)
+{
+	const struct step demote = {.on = on, .verb = VERB_DEMOTE, .reason = "lease-over"};
+
+	TRY(check_intact(course, on));
+	(void)run_verb(course, &demote, course->trial.data);
+	TRY(check_intact(course, on));
+	if (course->last[on].state != COPY_PRIMARY)
+		return CODE_OK;
+	TRY(kill_servers(course, on));
+	return check_intact(course, on);
+}
+
+static enum code check_unwritable(struct course *course, uint8_t on)
+{
+	struct error later;
+	enum code code = disks_set_writable(course->trial.scratch, false, &course->error);
+
+	course->ignores_modes = code == CODE_UNSUPPORTED;
 	if (code == CODE_OK)
-		return error_set(&course->error, CODE_INVALID,
-		                 "the replica acknowledged the write");
-	return code == CODE_INVALID ? CODE_OK : code;
-}
-
-/* Returns CODE_NOT_FOUND if the copy can be read, but lacks the write with this number. */
-static enum code find_write(struct course *course, uint8_t on, unsigned number)
-{
-	struct trial_run *run = start_client(course, on, "read", NULL);
-	char value[VALUE_BYTES];
-
-	name_value(course, number, value);
-	if (run != NULL)
-		run->sought = value;
-	return finish_client(course, run);
-}
-
-static enum code check_read(struct course *course, uint8_t on)
-{
-	enum code code = CODE_OK;
-
-	for (unsigned i = 1; i <= course->writes && code == CODE_OK; i++)
-		if (i != course->given_up)
-			code = find_write(course, on, i);
+		code = demote_unwritable(course, on);
+	if (disks_set_writable(course->trial.scratch, true, &later) != CODE_OK && code == CODE_OK)
+		return error_set(&course->error, CODE_SYSTEM, "%s", later.text);
 	return code;
-}
-
-/* Makes the replica receive a write without applying it. The success of `pause` proves nothing,
- * because a client may take any unknown action for `read`, so the replica must be seen to lack the
- * write. */
-static enum code check_unapplied(struct course *course, uint8_t on)
-{
-	const enum code paused = finish_client(course, start_client(course, on, "pause", NULL));
-	enum code code = check_write(course, other_of(on));
-
-	if (code != CODE_OK)
-		return code;
-	code = find_write(course, on, course->writes);
-	if (paused == CODE_OK && code == CODE_NOT_FOUND)
-		return CODE_OK;
-	return error_set(
-	    &course->error, CODE_UNSUPPORTED, "%s",
-	    paused != CODE_OK ? "the test client's `pause` action failed"
-	    : code == CODE_OK
-		? "the test client's `pause` had no effect: the replica still applied the write"
-		: "the test client cannot read from a replica");
 }
 
 /* --- the course */
 
-#define WRITE     .check = check_write, .title = "a write", .needs = CLIENT
+#define WRITE     .check = course_write, .title = "a write", .needs = CLIENT
 #define CAUGHT_UP .check = check_caught_up, .title = "the replica catches up with this primary"
 
 static const struct step steps[] = {
@@ -575,7 +475,7 @@ static const struct step steps[] = {
     {BETA, .verb = VERB_START},
     {BETA, .verb = VERB_FOLLOW, .with_other = true},
     {ALPHA, CAUGHT_UP},
-    {BETA, .check = check_refused, .title = "the replica refuses a write", .needs = SYNC | CLIENT},
+    {BETA, .check = course_refused, .title = "the replica refuses a write", .needs = SYNC | CLIENT},
     {ALPHA, .verb = VERB_WAIT_FOR, .with_other = true, .needs = SYNC},
     {ALPHA, WRITE},
 
@@ -583,10 +483,10 @@ static const struct step steps[] = {
     {BETA, .verb = VERB_STOP},
     {ALPHA, .check = check_absent, .title = "the primary reports that its replica is gone",
      .needs = SYNC},
-    {ALPHA, .check = check_blocked, .title = "a write waits for the stopped replica",
+    {ALPHA, .check = course_blocked, .title = "a write waits for the stopped replica",
      .needs = SYNC | CLIENT},
     {ALPHA, .verb = VERB_WAIT_FOR, .needs = SYNC},
-    {ALPHA, .check = check_released, .title = "the waiting write continues",
+    {ALPHA, .check = course_released, .title = "the waiting write continues",
      .needs = SYNC | CLIENT},
     {BETA, .verb = VERB_START},
     {BETA, .verb = VERB_FOLLOW, .with_other = true},
@@ -603,14 +503,14 @@ static const struct step steps[] = {
     {ALPHA, .verb = VERB_START},
     {ALPHA, .verb = VERB_FOLLOW, .with_other = true},
     {BETA, CAUGHT_UP},
-    {BETA, .check = check_read, .title = "the new primary has every write", .needs = CLIENT},
+    {BETA, .check = course_read, .title = "the new primary has every write", .needs = CLIENT},
     {BETA, WRITE},
 
     /* A takeover. */
     {BETA, CAUGHT_UP},
     {BETA, .verb = VERB_DEMOTE, .reason = "lease-over"},
     {ALPHA, .verb = VERB_PROMOTE},
-    {ALPHA, .check = check_read, .title = "the new primary has every write", .needs = CLIENT},
+    {ALPHA, .check = course_read, .title = "the new primary has every write", .needs = CLIENT},
     {BETA, .verb = VERB_START, .with_other = true, .needs = SYNC | REWINDS},
     {BETA, .verb = VERB_FOLLOW, .with_other = true, .needs = SYNC | REWINDS},
     {ALPHA, CAUGHT_UP, .needs = SYNC | REWINDS},
@@ -618,10 +518,10 @@ static const struct step steps[] = {
     /* A demotion while a write waits. */
     {BETA, .verb = VERB_STOP},
     {ALPHA, .verb = VERB_WAIT_FOR, .with_other = true, .needs = SYNC},
-    {ALPHA, .check = check_blocked, .title = "a write waits for the stopped replica",
+    {ALPHA, .check = course_blocked, .title = "a write waits for the stopped replica",
      .needs = SYNC | CLIENT},
     {ALPHA, .verb = VERB_DEMOTE, .reason = "shutdown"},
-    {ALPHA, .check = check_given_up, .title = "the waiting write fails after the demotion",
+    {ALPHA, .check = course_given_up, .title = "the waiting write fails after the demotion",
      .needs = SYNC | CLIENT},
 
     /* The role starts again on the same node, and is restarted there. */
@@ -633,7 +533,14 @@ static const struct step steps[] = {
      .title = "promote refuses an unexpected replication position", .needs = STOPPED_PRIMARY},
     {ALPHA, .verb = VERB_START, .needs = NO_STOPPED_PRIMARY},
     {ALPHA, .verb = VERB_PROMOTE},
-    {ALPHA, .check = check_read, .title = "the new primary has every write", .needs = CLIENT},
+    {ALPHA, .check = course_read, .title = "the new primary has every write", .needs = CLIENT},
+
+    /* The disk takes no writes, and recovers. */
+    {ALPHA, .check = check_unwritable, .title = "the primary ends on a disk that takes no writes"},
+    {ALPHA, .verb = VERB_START, .needs = MODES},
+    {ALPHA, .verb = VERB_PROMOTE, .needs = MODES},
+    {ALPHA, .check = course_read, .title = "the new primary has every write",
+     .needs = MODES | CLIENT},
 
     /* Both servers crash, and only the replica returns. */
     {BETA, .verb = VERB_REBUILD, .with_other = true, .needs = SYNC},
@@ -641,16 +548,20 @@ static const struct step steps[] = {
     {BETA, .verb = VERB_FOLLOW, .with_other = true, .needs = SYNC},
     {ALPHA, CAUGHT_UP, .needs = SYNC},
     {ALPHA, .verb = VERB_WAIT_FOR, .with_other = true, .needs = SYNC},
-    {BETA, .check = check_unapplied,
+    {BETA, .check = course_unapplied,
      .title = "the replica has received a write that it has not applied", .needs = SYNC | CLIENT},
     {BETA, .check = check_killed, .title = "the replica is killed together with its primary",
      .needs = SYNC},
     {BETA, .verb = VERB_START, .needs = KILLED},
     {BETA, .verb = VERB_PROMOTE, .needs = KILLED},
-    {BETA, .check = check_read, .title = "the new primary has every write",
+    {BETA, .check = course_read, .title = "the new primary has every write",
      .needs = KILLED | CLIENT},
     {BETA, .verb = VERB_STOP, .needs = SYNC},
     {ALPHA, .verb = VERB_STOP},
+
+    /* These come last, so that a driver for an earlier release is tested in full. */
+    {ALPHA, .check = check_disks, .title = "the status names the disks of the copy"},
+    {BETA, .check = check_disks, .title = "the status names the disks of the copy"},
 };
 
 static bool applies(const struct course *course, const struct step *step)
@@ -660,7 +571,8 @@ static bool applies(const struct course *course, const struct step *step)
 	                       (course->client != NULL ? CLIENT : 0U) |
 	                       (course->can_reside[step->on] ? RESIDENT : 0U) |
 	                       (is_stopped_primary ? STOPPED_PRIMARY : NO_STOPPED_PRIMARY) |
-	                       (course->is_killed ? KILLED : 0U);
+	                       (course->is_killed ? KILLED : 0U) |
+	                       (course->ignores_modes ? 0U : MODES);
 
 	return (step->needs & ~given) == 0;
 }
@@ -675,7 +587,7 @@ static bool take_step(struct course *course, const struct step *step)
 		code = try_verb(course, step);
 	const bool is_unmet = code == CODE_UNSUPPORTED && !course->trial.is_interrupted;
 
-	course->is_incomplete |= is_unmet;
+	course->is_incomplete |= is_unmet && step->check != check_unwritable;
 	(void)printf("%-6s %s: %s",
 	             code == CODE_OK ? "ok"
 	             : is_unmet      ? "unmet"
@@ -709,6 +621,8 @@ static enum exit_code take_steps(struct course *course, const struct options *op
 		stop_servers(course);
 		return EXIT_REFUSED;
 	}
+	if (course->ignores_modes)
+		(void)printf("a disk that takes no writes could not be tested\n");
 	(void)printf(
 	    "%s passes as %s driver%s; the scratch directory %s can be removed\n",
 	    options->operands[0], course->is_async ? "an asynchronous" : "a synchronous",

@@ -241,7 +241,7 @@ static enum code make_instance(struct driver_trial *trial, uint8_t index, const 
                                const struct options *options, struct error *error)
 {
 	struct config_resource *instance = &trial->instances[index];
-	char directory[FILE_PATH_BYTES];
+	char *directory = trial->directories[index];
 	enum code code = replicated_parse_driver(options->operands[0], instance->driver, error);
 
 	(void)snprintf(trial->setup.members[index].name, NAME_BYTES, "%s", names[index]);
@@ -294,6 +294,7 @@ enum code trial_open(struct driver_trial *trial, const struct options *options, 
 	trial->tick.data = trial;
 	platform_descendants_track();
 	(void)uv_timer_start(&trial->tick, on_tick, TICK_MS, TICK_MS);
+	trial->scratch = options->operands[1];
 	trial->limit = options->timeout;
 	trial->data = 1 + randombytes_uniform(UINT32_MAX);
 	trial->setup.member_count = INSTANCES;

@@ -11,6 +11,7 @@
 #include "daemon/child/output_lines.h"
 #include "daemon/main/options.h"
 #include "daemon/platform/child.h"
+#include "daemon/platform/files.h"
 #include "daemon/platform/loop.h"
 #include "daemon/replica/status.h"
 
@@ -39,6 +40,8 @@ struct driver_trial {
 	struct setup setup;
 	struct config_resource instances[INSTANCES];
 	char addresses[INSTANCES][ADDRESS_TEXT_BYTES];
+	const char *scratch;                          /* the directory of the trial; borrowed */
+	char directories[INSTANCES][FILE_PATH_BYTES]; /* what %d stands for */
 	uint32_t data;
 	struct trial_run *runs; /* the list of unfinished or kept runs; owned */
 };

@@ -8,6 +8,7 @@ import sys
 import aside
 import disks
 import driver
+import health
 import seal
 from driver import Failure
 
@@ -108,11 +109,18 @@ def writes_warning() -> "str | None":
 
 
 def status() -> "Mapping[str, object]":
+    """A copy of the role's data keeps its state and its id while it cannot be written to."""
     try:
         enter()
-        driver.check_writable(os.getcwd())
     except Failure as failure:
         return {"state": "broken", "detail": failure}
+    obstacle = driver.why_unwritable(".")
+    if obstacle and not os.access(mark.MARK, os.R_OK, effective_ids=True):
+        return {"state": "broken", "detail": obstacle}
+    return health.with_causes({**status_of_copy()}, obstacle)
+
+
+def status_of_copy() -> "Mapping[str, object]":
     try:
         if facts := ask("status", ANSWER_S):
             return {"detail": writes_warning() or mount_warning(), **facts, "resident": "yes"}

@@ -236,6 +236,8 @@ class Copy:
             return health.with_causes(facts, cause)
         head = self.files.head()
         facts = self.stopped_status(head)
+        if facts.get("id") and (obstacle := driver.why_unwritable(".")) and not self.stranger():
+            return health.with_causes(facts, obstacle)
         try:
             self.check()
         except Failure as failure:

@@ -2,11 +2,14 @@
 """`failoverd check-driver` with the example of failoverd-driver(7), whole and with faults."""
 
 import fcntl
+import os
 import re
+import subprocess
 
 import pytest
 from daemon.resource.test_replicated import EXAMPLE
 from daemon.typed import DONE, REFUSED, USAGE, failoverd
+from lab import paths
 
 #: A write waits while the primary waits for a node whose server does not run.
 CLIENT = """#!/bin/sh -e
@@ -209,6 +212,24 @@ def test_a_fault_in_an_optional_feature_is_named(tmp_path, old, new, line):
             "the primary's status still has replica.beta",
         ),
         (
+            'echo "disk.data=$PWD"',
+            "",
+            "alpha: the status names the disks of the copy: a status with state=empty has no line",
+        ),
+        (
+            'echo "disk.data=$PWD"',
+            'runs "$me" && : || echo "disk.data=$PWD"',
+            "alpha: the status names the disks of the copy: a status with state=replica has no",
+        ),
+        ("data=$PWD", "data=.", "alpha: the copy is empty: failoverd would ignore a `disk.NAME`"),
+        ("data=$PWD", "data=$PWD/absent", "alpha: the copy is empty: .*absent: no such file"),
+        ("data=$PWD", "data=/proc", "alpha: the status names the disks .* of /.*/trial/alpha, so"),
+        (
+            "start)\n",
+            'start)\nln -sfn /proc "$me/wal"\n',
+            "alpha: the status names the disks .* of /.*/trial/alpha/wal, so",
+        ),
+        (
             "demote) put mode state=replica",
             "demote) :",
             "alpha: demote: state=primary; expected stopped or replica",
@@ -266,3 +287,26 @@ def test_real_data_is_left_alone(tmp_path):
     result = failoverd("check-driver", driver, tmp_path / "trial", "log=%d")
     assert result.code == REFUSED and "only scratch data?" in result.out
     assert calls.read_text() == "status:\n"
+
+
+@pytest.mark.parametrize(
+    "answer, line",
+    [
+        ("", "ok     {}\n"),
+        ("exec echo state=broken", "FAILED {}: state=broken"),
+        ("exec echo state=empty", "FAILED {}: state=empty without an id, so failoverd would"),
+        ("exit 1", "FAILED {}: status failed"),
+    ],
+)
+def test_a_driver_is_tried_on_a_disk_that_takes_no_writes(tmp_path, answer, line):
+    """Root's right to write anywhere is a capability, which the command is started without."""
+    (tmp_path / "driver").write_text(
+        edited(EXAMPLE, ("case $1 in", f"test -w . || {answer or ':'}\ncase $1 in"))
+    )
+    (tmp_path / "driver").chmod(0o755)
+    confined = ["setpriv", "--bounding-set=-dac_override"] * (os.geteuid() == 0)
+    words = ["check-driver", tmp_path / "driver", tmp_path / "trial", "root=%d/.."]
+    done = subprocess.run([*confined, paths.FAILOVERD, *words], capture_output=True, text=True)
+    assert line.format("alpha: the primary ends on a disk that takes no writes") in done.stdout
+    assert done.returncode == (REFUSED if answer else DONE), done.stdout
+    assert (tmp_path / "trial/alpha").stat().st_mode & 0o777 == 0o700

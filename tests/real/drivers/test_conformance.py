@@ -54,6 +54,7 @@ def passes(top, user, driver, parameters, write, read, pause="false", code=0):
         **as_user(user),
     )
     assert done.returncode == code, done.stdout + done.stderr
+    assert "ok     alpha: the primary ends on a disk that takes no writes" in done.stdout
     return done.stdout
 
 
