@@ -598,12 +598,25 @@ static void advise_if_spared(struct copy *copy)
 	memcpy(copy->detail, text, DETAIL_BYTES);
 }
 
+/* Such a primary gives no status, but has not failed. The role is handed over if another node's
+ * disks work. If none do, a stop could not finish, and would only prolong the outage. */
+static bool is_primary_on_hung_disk(const struct copy *copy)
+{
+	return copy->goal == GOAL_PRIMARY && copy->status.state == COPY_PRIMARY &&
+	       !copy->is_outgoing && copy->role != ROLES_MAX &&
+	       copy->settings->member->roles[copy->role].disks.state == DISKS_HUNG;
+}
+
 /* Counts an inconclusive `status`. The copy is reported unresponsive only after several, because
  * the host may just be busy; a copy that is being stopped or demoted is reported at once. */
 static void miss(struct copy *copy, const struct driver_result *result)
 {
 	note_trouble(copy, VERB_STATUS, result->reason);
 	copy->detail[0] = '\0';
+	if (is_primary_on_hung_disk(copy)) {
+		copy->misses = 1; /* keeps the pause between two attempts */
+		return;
+	}
 	if (++copy->misses < driver_config(copy->driver)->status_fall && !copy->is_outgoing &&
 	    copy->goal != GOAL_DEMOTE)
 		return;
