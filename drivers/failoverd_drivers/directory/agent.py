@@ -42,13 +42,6 @@ def modified_at(path: str) -> int:
         return 0
 
 
-def is_disk_full() -> bool:
-    """Returns whether the disk is full. A file system that reports no size never is, and root may
-    use the reserved blocks."""
-    disk = os.statvfs(".")
-    return disk.f_blocks > 0 and (disk.f_bavail if os.geteuid() else disk.f_bfree) == 0
-
-
 def listening(path: str) -> socket.socket:
     with contextlib.suppress(FileNotFoundError):
         os.unlink(path)
@@ -247,8 +240,6 @@ class Agent:
         }
         if self.odd.lacks_data():
             facts["ready"] = "no"
-        if is_disk_full():
-            facts.update(ready="no", detail=detail or "the disk of the directory is full")
         if self.watch.has_changed:
             return {
                 "state": "diverged",

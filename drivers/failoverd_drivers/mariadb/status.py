@@ -15,7 +15,6 @@ if TYPE_CHECKING:
 
 CLIENTS = "Rpl_semi_sync_master_clients"
 AWAITS_ACK = "Waiting for semi-sync ACK from slave"
-AWAITS_SPACE = "Waiting for someone to free space"
 STOPPED_BY_HAND = "its replication was stopped by hand: run START SLAVE"
 # Seconds.
 PEER_ANSWER, APPLY_LAG = 1, 10
@@ -205,23 +204,6 @@ def warnings(server: "Server", facts: "Facts") -> "Facts":
     return {"detail": "; ".join(found), "ready": None if upkeep.is_ready() else "no"}
 
 
-def check_disk(server: "Server", facts: "Facts") -> "Facts":
-    """A server that cannot write a log does not fail by itself: it waits for free space. Raises
-    Failure if commits wait for that and a replica could take over."""
-    from failoverd_drivers.mariadb import upkeep
-
-    if not (directory := upkeep.full_directory(server)):
-        return {}
-    if any(key.startswith("replica.") for key in facts) and any(
-        each["State"] == AWAITS_SPACE for each in server.sql.rows("SHOW PROCESSLIST")
-    ):
-        raise Failure(f"commits hang because the disk is full: free space in {directory}")
-    return {
-        "ready": "no",
-        "detail": f"writes fail or hang on a full disk: free space in {directory}",
-    }
-
-
 def of_running(server: "Server", pid: int) -> "Facts":
     process = serving.admission.inspect(pid)
     if not server.is_open():
@@ -231,13 +213,11 @@ def of_running(server: "Server", pid: int) -> "Facts":
 
         return {"state": "starting", "progress": recovery.describe(pid)}
     facts = of_primary(server) if serving.is_primary(server) else of_replica(server)
-    disk = check_disk(server, facts)
     kept_up, found = keep_up(server, facts), warnings(server, facts)
-    details = [each.get("detail") for each in (disk, facts, kept_up, found)]
+    details = [each.get("detail") for each in (facts, kept_up, found)]
     facts = {
         **facts,
         "ready": facts.get("ready") or found.get("ready"),
-        **disk,
         "process": server.own_pid(),
         "resident": "yes",
         "detail": "; ".join(map(str, filter(None, details))) or None,

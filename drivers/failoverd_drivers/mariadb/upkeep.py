@@ -34,8 +34,6 @@ PERIOD, COMPARE_EVERY, ANSWER = 5, 30, 0.25
 DRIFT_EVERY, DRIFTED_EVERY = 60, 10
 #: Seconds for which a lock may hold up writes without a warning.
 LOCK_WAIT = 3
-#: With less room than this, a disk counts as full.
-SPARE_BYTES = 16 << 20
 #: The driver sets these at each start. status.py checks the settings that affect durability.
 EXPECTED = {"binlog_format": "ROW", "gtid_strict_mode": "ON"}
 
@@ -49,16 +47,6 @@ def copy_warnings(server: "Server") -> "Iterator[str]":
         yield f"no copy can be made: set another param.copy_port ({trouble})"
     if not all(map(os.path.exists, server.binary_logs()[:-1])):
         yield "a binary log was deleted by hand: use PURGE BINARY LOGS to fix the index"
-
-
-def full_directory(server: "Server") -> "str | None":
-    """The directory of the data or of the binary log, if its disk is full."""
-    logs = os.path.dirname(os.path.join(server.data, server.settings().get("log_bin", "")))
-    for directory in dict.fromkeys((server.data, os.path.normpath(logs))):
-        disk = os.statvfs(directory)
-        if disk.f_bavail * disk.f_frsize < SPARE_BYTES:
-            return directory
-    return None
 
 
 def session_warnings(server: "Server", is_primary: bool) -> "Iterator[str]":

@@ -228,14 +228,6 @@ def no_space_message(path: str, needed: int) -> "str | None":
     return f"{path}: No space left on device" if space.f_bavail * space.f_frsize < needed else None
 
 
-def wal_space_facts(server: "Server") -> "Facts":
-    """Returns a `detail` if there is no room for another WAL segment. The receiver reports that
-    only in the server's log."""
-    size = server.sql.value("SELECT pg_size_bytes(current_setting('wal_segment_size'))")
-    detail = no_space_message(server.file("pg_wal"), int(size))
-    return {"detail": detail} if detail else {}
-
-
 def why_diverged(server: "Server") -> "str | None":
     if server.has(layout.BY_HAND):
         return "it was made writable by hand"
@@ -294,7 +286,6 @@ def of_replica(server: "Server") -> "Facts":
         return {
             **facts,
             **why_not_streaming(server, node, slot, int(position)),
-            **wal_space_facts(server),
             **blocked_settings(server),
         }
     return {**facts, **blocked_settings(server)}

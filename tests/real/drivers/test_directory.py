@@ -536,15 +536,18 @@ def test_files_that_are_written_on_a_replica_are_kept_aside_and_reported(make):
     assert "detail" not in beta.status()
 
 
-def test_a_primary_with_a_full_disk_is_not_ready(make):
+def test_a_copy_keeps_its_state_and_its_id_on_a_disk_that_takes_no_writes(make):
     alpha = make("alpha")
     alpha.mount("size=1m,mode=777")
     give(alpha.data, alpha.user)
     alpha.seed()
     assert "ready" not in alpha.status()
     alpha.fill_disk()
+    assert alpha.status()["state"] == "primary"
+    alpha.data.chmod(0o555)
     facts = alpha.status()
-    assert (facts["state"], facts["ready"]) == ("primary", "no") and "full" in facts["detail"]
+    assert (facts["state"], facts["id"], facts["ready"]) == ("primary", ID, "no")
+    assert alpha.run("stop").items() >= {"state": "stopped", "id": ID}.items()
 
 
 def test_a_rebuild_that_takes_two_attempts_and_keeps_nothing_reports_nothing(make):

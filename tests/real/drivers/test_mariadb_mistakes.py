@@ -73,17 +73,6 @@ def test_a_move_waits_while_the_replica_applies_one_long_transaction(pair):
     assert len(beta.words()) == 50
 
 
-def test_a_full_disk_is_named(make, template):
-    node = make("alpha")
-    node.mount("size=120m")
-    node.take_files(template)
-    node.run("start")
-    node.reaches("replica")
-    assert "detail" not in node.lead()
-    node.fill_disk()
-    assert "full disk" in node.status().get("detail", "")
-
-
 @pytest.mark.parametrize(
     "commands",
     [["RESET SLAVE ALL"], ["START SLAVE"], ["CHANGE MASTER TO master_connect_retry = 5"]],
@@ -203,7 +192,7 @@ def test_a_start_by_hand_is_noticed_after_that_server_has_ended(pair, has_crashe
     assert facts["state"] == "diverged" and "without failoverd" in facts["detail"]
 
 
-def test_a_primary_whose_commits_hang_on_a_full_disk_has_failed(make, template):
+def test_a_primary_whose_commits_hang_on_a_full_disk_gives_a_status_and_is_demoted(make, template):
     alpha, beta = make("alpha"), make("beta")
     for node in alpha, beta:
         node.mount("size=120m")
@@ -213,11 +202,10 @@ def test_a_primary_whose_commits_hang_on_a_full_disk_has_failed(make, template):
     alpha.lead(beta)
     beta.follow(alpha)
     alpha.fill_disk()
-    assert alpha.status()["ready"] == "no"
     client = concurrent.futures.ThreadPoolExecutor(1)
     client.submit(alpha.sql, *(f"INSERT INTO words VALUES ({each})" for each in range(100)))
-    until(lambda: alpha.attempt("status") != 0, "the status fails")
-    assert "disk is full" in alpha.output
+    until(lambda: "free space" in str(alpha.sql("SHOW PROCESSLIST")), "a commit hangs")
+    assert alpha.run("status")["state"] == "primary"
     assert alpha.run("demote", REASON="failure")["state"] != "primary"
 
 

@@ -97,8 +97,8 @@ def run(cluster, role, faults, campaign=Campaign, kinds=KINDS):
     campaign(cluster, cluster.ledger, role, ADDRESS, rejoin=40).run(*wishes(faults), kinds)
 
 
-@pytest.mark.recipes("failoverd-replication.7: DRBD")
-def test_drbd_loses_no_acknowledged_write(lab, image):
+def drbd_cluster(lab, image):
+    """The manual's role `files`, with a PostgreSQL on its file system."""
     text = (
         MANUAL.block("driver     = drbd")
         .replace("/dev/vg/files\n", f"{DISK}\n{SLOW_COPY}")
@@ -112,7 +112,65 @@ def test_drbd_loses_no_acknowledged_write(lab, image):
     cluster.guests["alpha"].must(FILL)
     seed(cluster, "files")
     cluster.ledger.sql(ADDRESS, TIMELINE)
-    run(cluster, "files", 30, AttendedCampaign)
+    return cluster
+
+
+@pytest.mark.recipes("failoverd-replication.7: DRBD")
+def test_drbd_loses_no_acknowledged_write(lab, image):
+    run(drbd_cluster(lab, image), "files", 30, AttendedCampaign)
+
+
+def test_drbd_on_sick_disks_moves_its_role_or_names_the_cause(lab, image):
+    """Only the backing device belongs to one node. The file system is the same on both."""
+    cluster = drbd_cluster(lab, image)
+    ledger = cluster.ledger
+    ledger.start(ADDRESS, (), period=1, impatient=20)
+
+    def wait_named(words, or_owner=None):
+        def is_named():
+            status = cluster.status("w1")
+            has_moved = status.is_active("files") and status.owner("files") == or_owner
+            return has_moved or words in str(status.json["problems"] + status.json["risks"])
+
+        cluster.wait_for(is_named, f"the status says `{words}`", PATIENCE)
+
+    def recover():
+        """Returns the owner and the other node."""
+        owner = wait_in_sync(cluster, "files", cluster.nodes, PATIENCE)
+        ledger.wait_commit()
+        assert not ledger.violations(ADDRESS)
+        return owner, next(name for name in cluster.nodes if name != owner)
+
+    def limit(name, bytes_per_second):
+        command = f"block_set_io_throttle virtio1 {bytes_per_second} 0 0 0 0 0"
+        cluster.guests[name].tell_monitor(command)
+
+    owner, other = recover()
+    limit(other, 1)
+    wait_named("is hung")
+    ledger.wait_commit()
+    limit(other, 0)
+    assert recover() == (owner, other)
+
+    limit(owner, 1)
+    wait_named("is hung", or_owner=other)
+    limit(owner, 0)
+    owner, other = recover()
+
+    free = "$(df --output=avail -k /srv/files | tail -1)"
+    cluster.guests[owner].must(f"fallocate -l $(({free} - 6000))K /srv/files/filler")
+    wait_named("is nearly full")
+    cluster.guests[owner].must(f"fallocate -l $(({free} - 2000))K /srv/files/more")
+    wait_named("is full")
+    cluster.guests[owner].must("rm /srv/files/filler /srv/files/more")
+    assert recover() == (owner, other)
+
+    cluster.guests[owner].must(
+        "mount -o remount,errors=remount-ro /srv/files\n"
+        "echo a test >/sys/fs/ext4/drbd0/trigger_fs_error"
+    )
+    cluster.wait_up("files", other, seen_by="w1", timeout=PATIENCE)
+    recover()
 
 
 def test_postgresql_loses_no_acknowledged_commit(lab, image):

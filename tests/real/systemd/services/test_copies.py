@@ -119,7 +119,7 @@ def test_writes_go_on_beside_a_full_disk_and_its_copy_returns(database, full, ot
         lambda: not cluster.status(other).is_in_sync(ROLE, full), "it is left out", PATIENCE
     )
     cluster.ledger.wait_commit(server=other)
-    wait_told(cluster, other, "No space left on device")
+    wait_told(cluster, other, "is full: free some space")
     cluster.shell(full, f"rm /{HOME}/filler")
     expect_whole(cluster)
 
