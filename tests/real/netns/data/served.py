@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A replicated role of each driver, with a client that connects for each write."""
 
+import concurrent.futures
 import contextlib
 import subprocess
 from pathlib import Path
@@ -124,3 +125,8 @@ class Redis(Store):
 
 class Directory(Store):
     kind = stores.Directory
+
+    def put_as_client(self, item):
+        """The write of a file has no timeout, and lasts as long as a hang of its disk."""
+        write = concurrent.futures.ThreadPoolExecutor(1).submit(super().put_as_client, item)
+        return bool(concurrent.futures.wait([write], 5).done) and write.result()
