@@ -182,7 +182,7 @@ static void issue_resource(struct privsep *privsep, uint8_t index)
 	struct task_call call;
 	if (config->driver[0] != '\0')
 		issue_verbs(privsep, &resource);
-	if (disk_paths_roles(privsep->config, index) != 0)
+	if (disk_paths_users(privsep->config, index) != 0)
 		issue_prober(privsep, config);
 	/* The only command of a `follow` resource just watches, so it stays permitted after a
 	 * reload. */

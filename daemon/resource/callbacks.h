@@ -100,6 +100,9 @@ struct runner_callbacks {
 	/* Returns whether the role's lease is valid right now; called before every step of a
 	 * start. */
 	bool (*may_act)(void *context, uint8_t role);
+	/* Returns whether the role is leaving a hung disk, so that its killed processes count as
+	 * stopped. May be called from inside a runner_ function. May be NULL. */
+	bool (*abandons)(void *context, uint8_t role);
 	/* Reports a change for the journal; the callback must only record it. May be called from
 	 * anywhere, even from inside a runner_ function. May be NULL. */
 	void (*changed)(void *context, const struct resource_change *change);

@@ -20,6 +20,7 @@ resource_sources = files(
   'engine/oversight.c',
   'engine/runner.c',
   'engine/table.c',
+  'abandon.c',
   'footprint.c',
   'kinds/follow.c',
   'kinds/inert.c',

@@ -14,10 +14,9 @@
 #include "config/text.h"
 #include "daemon/base/timer.h"
 #include "daemon/child/output_lines.h"
-#include "daemon/platform/process_group.h"
+#include "daemon/resource/abandon.h"
 #include "daemon/resource/tracking.h"
 #include "proto/base/backoff.h"
-#include "proto/state/effect.h"
 
 /*
  * The configured variables come first, and are not overridden by later variables.
@@ -219,28 +218,15 @@ static void forget_if_gone(struct task *task)
 		forget(task);
 }
 
-/*
- * Returns whether a process resource only waits for the hung disk because of which its role leaves.
- * A killed process never returns to its own code. Its last write may still reach that disk, but so
- * may the cached writes of a process that has exited. Where that matters, the role has fencing, or
- * a mount that cannot be stopped.
- */
+/* Returns whether the killed processes only wait for the hung disk that their role leaves. */
 static bool is_left_to_disk(const struct task *task)
 {
 	const struct resource *resource = task->resource;
-	if (task->ending != ENDING_KILLED || task->recheck.ns < RECHECK_LAST.ns ||
-	    resource->config->type != RESOURCE_PROCESS || !task->keeps_record ||
-	    resource->reason.word == nullptr ||
-	    strcmp(resource->reason.word, release_word(RELEASE_DISK)) != 0 ||
-	    resource->context->config->setup.roles[resource_role(resource)].fences)
-		return false;
-	const struct group_fate fate = process_group_fate_of_child(platform_child_id(task->child));
-	if (fate.may_run || !fate.has_killed)
-		return false;
-	log_write(resource->context->log, LEVEL_WARNING,
-	          "resource %s: killed; it exits when its disk answers, and counts as stopped",
-	          resource->config->name);
-	return true;
+	return task->ending == ENDING_KILLED && task->recheck.ns >= RECHECK_LAST.ns &&
+	       resource->config->type == RESOURCE_PROCESS && task->keeps_record &&
+	       abandon_is_allowed(resource) &&
+	       abandon_processes(resource,
+	                         process_group_fate_of_child(platform_child_id(task->child)));
 }
 
 /* Reports `gone` if all the task's processes are gone; otherwise checks again later. */

@@ -15,6 +15,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/resource/kinds/table.h"
 #include "daemon/worker/root.h"
+#include "proto/policy/disk_health.h"
 #include "proto/state/disarm.h"
 
 /* Exits because an invariant is broken. No effect of the step is applied, and the next worker
@@ -646,6 +647,14 @@ static void stuck(void *context, uint8_t role)
 	escalator_stuck(&daemon->self_fencing.escalator, role);
 }
 
+static bool abandons(void *context, uint8_t role)
+{
+	const struct daemon *daemon = context;
+
+	return disk_health_abandons(&daemon->member, role,
+	                            disk_watcher_is_private(daemon->disks, role));
+}
+
 static void fitness(void *context, uint8_t role, bool fit, const char *why)
 {
 	const struct daemon *daemon = context;
@@ -739,6 +748,7 @@ struct runner_callbacks events_runner_hooks(struct daemon *daemon)
 	    .maintenance = maintenance,
 	    .stuck = stuck,
 	    .may_act = may_act,
+	    .abandons = abandons,
 	    .changed = changed,
 	    .needs_reset = needs_reset,
 	    .silence = silence,

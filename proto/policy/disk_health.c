@@ -127,6 +127,15 @@ bool disk_health_kills(const struct member *m, uint8_t r)
 	return head->state == CLAIM_RELEASING && head->reason == RELEASE_DISK;
 }
 
+/* A killed process never returns to its own code. Its last write may still reach the hung disk, but
+ * no other node reads that one. A role with fencing asks for more than this proof. The reason of
+ * the release does not matter: a probe may notice the hang first, and a follower has its own. */
+bool disk_health_abandons(const struct member *m, uint8_t r, bool is_private)
+{
+	return is_private && !m->setup->roles[r].fences && m->roles[r].disks.state == DISKS_HUNG &&
+	       m->roles[r].claim.state == CLAIM_RELEASING;
+}
+
 uint8_t disk_health_sick_role(const struct member *m, uint8_t r)
 {
 	const uint64_t sick = sick_roles(m, r);

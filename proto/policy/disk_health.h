@@ -32,5 +32,8 @@ uint8_t disk_health_target(struct step *step, uint8_t role);
 /* Returns whether the resources of a role that this node releases because of a file system are
  * killed, because an orderly stop would wait for that file system. */
 bool disk_health_kills(const struct member *m, uint8_t role);
+/* Returns whether the killed processes of a role count as stopped before they have exited.
+ * `is_private` says that no other node uses any file system that the role names. */
+bool disk_health_abandons(const struct member *m, uint8_t role, bool is_private);
 /* Returns the role whose sick file system makes `role` move: `role` itself, or a follower. */
 uint8_t disk_health_sick_role(const struct member *m, uint8_t role);

@@ -208,6 +208,21 @@ void disk_record_end(struct disk_record *record, const struct disk_sample *sampl
 		    instant_earlier(record->doubted_until, instant_plus(now, span_ms(SETTLING_MS)));
 }
 
+enum disk_sharing disk_record_sharing(const struct disk_record *record)
+{
+	if (has(record, SAMPLE_DEVICE) || record->use == ROLE_MOUNTS)
+		return DISK_HANDED_OVER;
+	return has(record, SAMPLE_PRIVATE) ? DISK_PRIVATE : DISK_SHARED;
+}
+
+/* The writes that wait for a hung file system reach it when it answers again, even if their process
+ * has exited. So they must not be able to meet those of the next owner. An unmount rules that out,
+ * but it waits as long as they do, so only a reset would let the role move. */
+bool disk_sharing_lets_leave(enum disk_sharing sharing, bool fences, bool reboots)
+{
+	return sharing == DISK_PRIVATE || fences || (sharing == DISK_HANDED_OVER && reboots);
+}
+
 bool disk_tally_add(struct disk_tally *tally, const struct disk_record *record, struct instant now)
 {
 	const enum disk_fault fault = disk_record_fault(record, now);

@@ -29,6 +29,8 @@ enum sample_trait : uint16_t {
 	SAMPLE_WRITABLE = 1U << 5U,
 	SAMPLE_READ_ONLY = 1U << 6U,
 	SAMPLE_CONFINED = 1U << 7U, /* only this mount of the file system is read-only */
+	/* no other host can have the file system mounted at the same time, or the path is absent */
+	SAMPLE_PRIVATE = 1U << 8U,
 };
 
 /* `free` is what an account without privileges can use. A `total` of 0 means no limit. */
@@ -93,6 +95,18 @@ void disk_record_abandon(struct disk_record *record);
 enum disk_fault disk_record_fault(const struct disk_record *record, struct instant now);
 /* Returns whether inodes are scarcer than bytes. */
 bool disk_record_lacks_inodes(const struct disk_record *record);
+
+/* Who else may use what lies at a path, in the order of the care that this takes. */
+enum disk_sharing {
+	DISK_PRIVATE,
+	DISK_HANDED_OVER, /* the next owner, once the role has unmounted or closed it here */
+	DISK_SHARED,      /* any node at any time, as far as is known */
+};
+
+enum disk_sharing disk_record_sharing(const struct disk_record *record);
+/* Returns whether a role may be released because of a hang. `sharing` is the highest of its paths.
+ * `reboots` says that this host resets itself if the role's resources do not stop. */
+bool disk_sharing_lets_leave(enum disk_sharing sharing, bool fences, bool reboots);
 
 /* The sum of a role's paths. It begins as all zero. */
 struct disk_tally {

@@ -336,6 +336,34 @@ START_TEST(a_file_system_that_moves_with_the_role_is_known_only_by_its_device)
 }
 END_TEST
 
+START_TEST(only_a_known_private_file_system_is_left_without_fencing)
+{
+	static const struct {
+		enum disk_use use;
+		unsigned traits;
+		bool alone, with_reboot;
+	} rows[] = {
+	    {ROLE_STORES, SAMPLE_EXISTS | SAMPLE_PRIVATE, true, true},
+	    {ROLE_READS, SAMPLE_PRIVATE, true, true},
+	    {ROLE_STORES, SAMPLE_EXISTS, false, false},
+	    {ROLE_READS, 0, false, false},
+	    {ROLE_MOUNTS, SAMPLE_EXISTS | SAMPLE_PRIVATE, false, true},
+	    {ROLE_READS, SAMPLE_EXISTS | SAMPLE_DEVICE, false, true},
+	};
+
+	for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+		struct disk_record record = disk_record_make(rows[i].use);
+
+		see(&record, rows[i].traits, GIB);
+		const enum disk_sharing sharing = disk_record_sharing(&record);
+
+		ck_assert(disk_sharing_lets_leave(sharing, false, false) == rows[i].alone);
+		ck_assert(disk_sharing_lets_leave(sharing, false, true) == rows[i].with_reboot);
+		ck_assert(disk_sharing_lets_leave(sharing, true, false));
+	}
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -348,6 +376,7 @@ int main(void)
 	    maintenance_suspends_the_move,
 	    a_fault_depends_on_what_the_role_does_there,
 	    a_file_system_that_moves_with_the_role_is_known_only_by_its_device,
+	    only_a_known_private_file_system_is_left_without_fencing,
 	};
 	return suite_run(&(struct suite){.name = "disk_health"}, tests);
 }

@@ -13,10 +13,12 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <linux/magic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/statfs.h>
 #include <sys/statvfs.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
@@ -234,10 +236,37 @@ static void probe_directory(const char *path, const struct statx *facts, bool sy
 		synchronize(path, sample);
 }
 
+/* Lists the types that only one host can mount at a time. ext2 and ext3 have the number of ext4. */
+static bool is_private(const char *path)
+{
+	static const uint32_t types[] = {
+	    EXT4_SUPER_MAGIC,      XFS_SUPER_MAGIC,   BTRFS_SUPER_MAGIC, F2FS_SUPER_MAGIC,
+	    NILFS_SUPER_MAGIC,     MSDOS_SUPER_MAGIC, SQUASHFS_MAGIC,    EROFS_SUPER_MAGIC_V1,
+	    OVERLAYFS_SUPER_MAGIC, TMPFS_MAGIC,       RAMFS_MAGIC,       HUGETLBFS_MAGIC,
+	    0x2fc1'2fc1, /* ZFS */
+	    0xca45'1a4e, /* bcachefs */
+	    0x3153'464a, /* JFS */
+	    0x7366'746e, /* NTFS */
+	    0x2011'bab0, /* exFAT */
+	    0x2405'1905, /* UBIFS */
+	};
+	struct statfs facts;
+
+	if (statfs(path, &facts) != 0)
+		return false;
+	for (size_t i = 0; i < sizeof types / sizeof *types; i++)
+		if ((uint32_t)facts.f_type == types[i])
+			return true;
+	return false;
+}
+
 static bool examine(const char *path, struct statx *facts, struct disk_sample *sample)
 {
 	if (statx(AT_FDCWD, path, AT_NO_AUTOMOUNT, STATX_TYPE | STATX_MNT_ID, facts) == 0)
 		return true;
+	/* A device that is missing here may only be hidden by the sandbox. */
+	if (errno == ENOENT && strncmp(path, "/dev/", strlen("/dev/")) != 0)
+		sample->traits |= SAMPLE_PRIVATE;
 	note_error(sample, errno);
 	return false;
 }
@@ -265,6 +294,8 @@ struct disk_sample platform_disk_probe(const char *path, bool syncs)
 			return sample;
 	}
 	sample.file_system = makedev(facts.stx_dev_major, facts.stx_dev_minor);
+	if (is_private(path))
+		sample.traits |= SAMPLE_PRIVATE;
 	if (S_ISDIR(facts.stx_mode))
 		probe_directory(directory, &facts, syncs, &sample);
 	return sample;

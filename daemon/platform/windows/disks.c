@@ -7,6 +7,7 @@
 #include "daemon/platform/disks.h"
 
 #include <uv.h>
+#include <wchar.h>
 #include <windows.h>
 
 #include "config/sizes.h"
@@ -17,6 +18,9 @@ static void note_error(struct disk_sample *sample)
 {
 	const DWORD number = GetLastError();
 
+	if (sample->traits == 0 &&
+	    (number == ERROR_FILE_NOT_FOUND || number == ERROR_PATH_NOT_FOUND))
+		sample->traits |= SAMPLE_PRIVATE;
 	if (number == ERROR_WRITE_PROTECT)
 		sample->traits |= SAMPLE_READ_ONLY;
 	if (number == ERROR_IO_DEVICE || number == ERROR_CRC || number == ERROR_DISK_CORRUPT ||
@@ -38,6 +42,18 @@ static bool read_volume(const wchar_t *path, DWORD *serial, DWORD *flags)
 
 	return GetVolumePathNameW(path, root, CONFIG_PATH_BYTES + 1) != 0 &&
 	       GetVolumeInformationW(root, nullptr, 0, serial, nullptr, flags, nullptr, 0) != 0;
+}
+
+/* A share has the name of the server's file system. A Cluster Shared Volume has its own. */
+static bool is_private(const wchar_t *path)
+{
+	wchar_t root[CONFIG_PATH_BYTES + 1], name[MAX_PATH + 1];
+
+	return GetVolumePathNameW(path, root, CONFIG_PATH_BYTES + 1) != 0 &&
+	       GetDriveTypeW(root) == DRIVE_FIXED &&
+	       GetVolumeInformationW(root, nullptr, 0, nullptr, nullptr, nullptr, name,
+	                             MAX_PATH + 1) != 0 &&
+	       (wcscmp(name, L"NTFS") == 0 || wcscmp(name, L"ReFS") == 0);
 }
 
 static bool is_system(DWORD serial)
@@ -79,6 +95,7 @@ struct disk_sample platform_disk_probe(const char *path, bool syncs)
 		return sample;
 	}
 	sample.traits = SAMPLE_EXISTS | (is_system(serial) ? SAMPLE_SYSTEM : 0U) |
+	                (is_private(wide) ? SAMPLE_PRIVATE : 0U) |
 	                ((flags & FILE_READ_ONLY_VOLUME) != 0 ? SAMPLE_READ_ONLY : 0U);
 	sample.file_system = serial;
 	sample.bytes = (struct disk_room){available.QuadPart, total.QuadPart};

@@ -4,9 +4,12 @@
  * words have no number that changes, so that a lasting fault is logged and sent once.
  */
 #include <stdio.h>
+#include <string.h>
 
 #include "daemon/io/log.h"
 #include "daemon/readiness/disks/watcher_state.h"
+#include "proto/member.h"
+#include "proto/policy/scheduler.h"
 
 static void describe(const struct watch_path *path, enum disk_fault fault,
                      char text[CONDITION_TEXT_BYTES])
@@ -61,6 +64,92 @@ static enum condition_code code_of(enum disk_fault fault)
 	return fault > DISK_LOW ? CONDITION_DISK_WEAK : CONDITION_DISK_LOW;
 }
 
+/* --- whether a role can leave a hung file system */
+
+static bool is_named_by(const struct watch_path *path, uint8_t r)
+{
+	return path != nullptr && !path->is_dropped && set_has(path->source->users, r);
+}
+
+/* A driver names the directories of this node's copy, which no other node uses even on a share. */
+static enum disk_sharing sharing_of(const struct watch_path *path)
+{
+	const struct watch_source *source = path->source;
+	const enum disk_sharing sharing = disk_record_sharing(&path->record);
+
+	if (sharing == DISK_SHARED &&
+	    source->watcher->settings.config->resources[source->resource].driver[0] != '\0')
+		for (unsigned i = 0; i < source->learned.count; i++)
+			if (strcmp(source->learned.paths[i], path->path) == 0)
+				return DISK_PRIVATE;
+	return sharing;
+}
+
+static const struct watch_path *most_shared(const struct disk_watcher *watcher, uint8_t r)
+{
+	const struct watch_path *most = nullptr;
+
+	for (unsigned i = 0; i < watcher->slot_count; i++)
+		if (is_named_by(watcher->paths[i], r) &&
+		    (most == nullptr || sharing_of(watcher->paths[i]) > sharing_of(most)))
+			most = watcher->paths[i];
+	return most;
+}
+
+enum disk_sharing disk_findings_sharing(const struct disk_watcher *watcher, uint8_t role)
+{
+	const struct watch_path *most = most_shared(watcher, role);
+
+	return most != nullptr ? sharing_of(most) : DISK_SHARED;
+}
+
+static bool has_hung_path(const struct disk_watcher *watcher, uint8_t r, struct instant now)
+{
+	for (unsigned i = 0; i < watcher->slot_count; i++)
+		if (is_named_by(watcher->paths[i], r) &&
+		    disk_record_fault(&watcher->paths[i]->record, now) == DISK_HUNG)
+			return true;
+	return false;
+}
+
+/* Returns the path that keeps the role from leaving a hung file system, or nullptr. A leader and
+ * its followers move together, so each that runs here can keep the others. */
+static const struct watch_path *find_tie(const struct disk_watcher *watcher, uint8_t r,
+                                         struct instant now)
+{
+	const struct config *config = watcher->settings.config;
+	const uint64_t family = scheduler_family(&config->setup, scheduler_head(&config->setup, r));
+
+	for (uint64_t left = family & watcher->roles; left != 0; left &= left - 1) {
+		const uint8_t o = (uint8_t)__builtin_ctzll(left);
+
+		if ((o == r || watcher->settings.member->roles[o].claim.state != CLAIM_NONE) &&
+		    has_hung_path(watcher, o, now) &&
+		    !disk_sharing_lets_leave(disk_findings_sharing(watcher, o),
+		                             config->setup.roles[o].fences,
+		                             config->escalate == ESCALATE_REBOOT))
+			return most_shared(watcher, o);
+	}
+	return nullptr;
+}
+
+static void describe_tie(const struct watch_path *hung, const struct watch_path *tie,
+                         char text[CONDITION_TEXT_BYTES])
+{
+	constexpr int PATH_SHOWN = 70;
+
+	(void)snprintf(text, CONDITION_TEXT_BYTES,
+	               "the %s %.*s is hung, and the role cannot leave it without fencing: "
+	               "other nodes may use %.*s",
+	               (hung->record.sample.traits & SAMPLE_DEVICE) != 0 ? "disk" : "disk of",
+	               PATH_SHOWN, hung->path, PATH_SHOWN,
+	               strcmp(hung->path, tie->path) == 0 ? "it too" : tie->path);
+}
+
+/* --- reports */
+
+/* A hang that the role cannot leave is only shown. To the member the state is unknown, so it keeps
+ * the role running, and is no target for another node's sick role. */
 static void report_role(struct disk_watcher *watcher, uint8_t r, struct instant now)
 {
 	const struct disk_watcher_settings *settings = &watcher->settings;
@@ -76,11 +165,17 @@ static void report_role(struct disk_watcher *watcher, uint8_t r, struct instant 
 		    disk_tally_add(&tally, &path->record, now))
 			worst = path;
 	}
-	const struct role_disks found = disk_tally_result(&tally);
+	const struct watch_path *tie =
+	    tally.fault == DISK_HUNG ? find_tie(watcher, r, now) : nullptr;
+	const struct role_disks found = tie != nullptr ? (struct role_disks){.state = DISKS_UNKNOWN}
+	                                               : disk_tally_result(&tally);
 
 	watcher->reported[r] = (struct watched_role){found, tally.fault};
 	if (worst != nullptr) {
-		describe(worst, tally.fault, text);
+		if (tie != nullptr)
+			describe_tie(worst, tie, text);
+		else
+			describe(worst, tally.fault, text);
 		settings->fitness(settings->context, r, code_of(tally.fault), text);
 	}
 	if (before.fault != DISK_FINE &&

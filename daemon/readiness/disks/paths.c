@@ -61,7 +61,7 @@ bool disk_paths_are_listed(const struct config_resource *resource)
 	return SERVICES_NAME_PATHS && resource->unit[0] != '\0';
 }
 
-uint64_t disk_paths_roles(const struct config *config, uint8_t index)
+static uint64_t roles_of(const struct config *config, uint8_t index, bool must_be_critical)
 {
 	const struct config_resource *resource = &config->resources[index];
 	struct disk_paths list = {};
@@ -77,8 +77,18 @@ uint64_t disk_paths_roles(const struct config *config, uint8_t index)
 			continue;
 		for (uint8_t place = 0; place < config->roles[r].resource_count; place++)
 			if (config->roles[r].resources[place] == index &&
-			    config_is_critical(config, r, place))
+			    (!must_be_critical || config_is_critical(config, r, place)))
 				roles |= UINT64_C(1) << r;
 	}
 	return roles;
+}
+
+uint64_t disk_paths_roles(const struct config *config, uint8_t index)
+{
+	return roles_of(config, index, true);
+}
+
+uint64_t disk_paths_users(const struct config *config, uint8_t index)
+{
+	return roles_of(config, index, false);
 }

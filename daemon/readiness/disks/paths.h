@@ -27,3 +27,5 @@ bool disk_paths_are_listed(const struct config_resource *resource);
 /* Returns the roles for whose sake this node watches the paths of a resource: those that fail
  * without it. The set is empty if the resource has no paths, and cannot learn any. */
 uint64_t disk_paths_roles(const struct config *config, uint8_t index);
+/* Does the same for all roles that list the resource, even as an optional one. */
+uint64_t disk_paths_users(const struct config *config, uint8_t index);

@@ -172,7 +172,8 @@ static void add_path(struct watch_source *source, enum disk_use use, const char 
 static void add_paths(struct watch_source *source, const struct disk_paths *list)
 {
 	for (unsigned i = 0; i < list->count; i++)
-		add_path(source, (enum disk_use)list->uses[i], list->paths[i]);
+		add_path(source, source->roles != 0 ? (enum disk_use)list->uses[i] : ROLE_READS,
+		         list->paths[i]);
 }
 
 static void update_paths(struct watch_source *source)
@@ -319,11 +320,13 @@ enum code disk_sources_open(struct disk_watcher *watcher, const struct prober_ev
 {
 	const struct config *config = watcher->settings.config;
 
+	for (uint8_t i = 0; i < config->resource_count; i++)
+		watcher->roles |= disk_paths_roles(config, i);
 	for (uint8_t i = 0; i < config->resource_count; i++) {
 		const struct config_resource *resource = &config->resources[i];
-		const uint64_t roles = disk_paths_roles(config, i);
+		const uint64_t users = disk_paths_users(config, i) & watcher->roles;
 
-		if (roles == 0)
+		if (users == 0)
 			continue;
 		struct watch_account *account = find_account(watcher, resource->user, *events);
 		struct watch_source *source =
@@ -332,10 +335,10 @@ enum code disk_sources_open(struct disk_watcher *watcher, const struct prober_ev
 		if (source == nullptr)
 			return error_set(error, CODE_SYSTEM, "out of memory");
 		watcher->sources[watcher->source_count++] = source;
-		watcher->roles |= roles;
 		source->watcher = watcher;
 		source->resource = i;
-		source->roles = roles;
+		source->roles = disk_paths_roles(config, i);
+		source->users = users;
 		source->account = account;
 		source->list_at = disk_paths_are_listed(resource) ? INSTANT_PAST : INSTANT_NEVER;
 		if (disk_paths_are_listed(resource) || resource->driver[0] != '\0')

@@ -43,12 +43,12 @@ static void notice_starts(struct disk_watcher *watcher)
 	watcher->running = running;
 	for (unsigned i = 0; i < watcher->slot_count; i++)
 		if (watcher->paths[i] != nullptr &&
-		    (watcher->paths[i]->source->roles & changed) != 0)
+		    (watcher->paths[i]->source->users & changed) != 0)
 			watcher->paths[i]->is_unsure = true;
 	for (unsigned i = 0; i < watcher->source_count; i++) {
 		struct watch_source *source = watcher->sources[i];
 
-		if ((source->roles & changed & running) != 0 &&
+		if ((source->users & changed & running) != 0 &&
 		    disk_paths_are_listed(&config->resources[source->resource]))
 			source->list_at = INSTANT_PAST;
 	}
@@ -56,7 +56,7 @@ static void notice_starts(struct disk_watcher *watcher)
 
 static bool may_begin(const struct watch_path *path, uint64_t stopping)
 {
-	return path != nullptr && !path->record.is_probing && (path->source->roles & stopping) == 0;
+	return path != nullptr && !path->record.is_probing && (path->source->users & stopping) == 0;
 }
 
 /* Returns the slot of the due path whose own probe is the oldest, or PROBER_SLOTS. */
@@ -297,6 +297,12 @@ void disk_watcher_started(struct disk_watcher *watcher, uint8_t role)
 		return;
 	watcher->running &= ~(UINT64_C(1) << role);
 	timer_set(watcher->timer, span_ms(WAITING_MS));
+}
+
+bool disk_watcher_is_private(const struct disk_watcher *watcher, uint8_t role)
+{
+	return watcher != nullptr && set_has(watcher->roles, role) &&
+	       disk_findings_sharing(watcher, role) == DISK_PRIVATE;
 }
 
 void disk_watcher_close(struct disk_watcher *watcher)

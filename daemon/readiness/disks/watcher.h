@@ -36,6 +36,8 @@ enum code disk_watcher_open(struct disk_watcher **watcher,
 void disk_watcher_close(struct disk_watcher *watcher);
 /* Called when a role has started here, which may have changed its paths. */
 void disk_watcher_started(struct disk_watcher *watcher, uint8_t role);
+/* Returns whether the role names file systems, and no other node can use any of them. */
+bool disk_watcher_is_private(const struct disk_watcher *watcher, uint8_t role);
 /* Replaces the paths that the driver or the service manager has named for a resource, which is an
  * index in the configuration. They are kept for the next worker. */
 void disk_watcher_learn(struct disk_watcher *watcher, uint8_t resource,

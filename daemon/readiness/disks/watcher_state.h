@@ -22,6 +22,7 @@ struct watch_source {
 	struct disk_watcher *watcher;
 	uint8_t resource;
 	uint64_t roles; /* the roles of this node that fail without the resource */
+	uint64_t users; /* those that list it; without `roles`, its paths are only looked at */
 	struct watch_account *account;
 	struct disk_paths learned;
 	/* For a service: the program that lists its paths, what it has printed, and when it runs
@@ -80,3 +81,5 @@ void disk_sources_free_path(struct disk_watcher *watcher, unsigned slot);
 
 /* Logs and reports what has changed. */
 void disk_findings_report(struct disk_watcher *watcher, struct instant now);
+/* Returns the highest sharing of the paths that the role names. */
+enum disk_sharing disk_findings_sharing(const struct disk_watcher *watcher, uint8_t role);

@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """Mounts a directory at another place (FUSE), as a share that is slow or hangs.
 
-usage: slow_mount.py DIRECTORY PLACE DELAY-FILE
+usage: slow_mount.py DIRECTORY PLACE DELAY-FILE [writes]
 
 Each access of a witness opens its identity once, and that takes as many seconds as the file says.
-Meanwhile the kernel does not let the caller go, even if it is killed.
+Meanwhile the kernel does not let the caller go, even if it is killed. With `writes`, each write
+and each question about free space takes that long instead.
 """
 
 import os
@@ -19,8 +20,14 @@ LOOK_AGAIN_S = 0.02
 
 
 class Mount(fusepy.Operations):
-    def __init__(self, directory, delay_file):
+    def __init__(self, directory, delay_file, delays_writes):
         self.directory, self.delay_file = directory, pathlib.Path(delay_file)
+        self.delays_writes = delays_writes
+
+    def wait_if(self, is_delayed):
+        since = time.monotonic()
+        while is_delayed and time.monotonic() - since < float(self.delay_file.read_text()):
+            time.sleep(LOOK_AGAIN_S)
 
     def init(self, _):
         print("mounted", flush=True)
@@ -33,9 +40,7 @@ class Mount(fusepy.Operations):
         return os.listdir(self.directory + path)
 
     def open(self, path, flags):
-        since = time.monotonic()
-        while path == IDENTITY and time.monotonic() - since < float(self.delay_file.read_text()):
-            time.sleep(LOOK_AGAIN_S)
+        self.wait_if(path == IDENTITY)
         return os.open(self.directory + path, flags)
 
     def create(self, path, mode):
@@ -44,10 +49,15 @@ class Mount(fusepy.Operations):
     def chmod(self, path, mode):
         os.chmod(self.directory + path, mode)
 
+    def statfs(self, _):
+        self.wait_if(self.delays_writes)
+        return {}
+
     def read(self, _, size, offset, file):
         return os.pread(file, size, offset)
 
     def write(self, _, data, offset, file):
+        self.wait_if(self.delays_writes)
         return os.pwrite(file, data, offset)
 
     def release(self, _, file):
@@ -62,7 +72,7 @@ class Mount(fusepy.Operations):
 
 if __name__ == "__main__":
     fusepy.FUSE(
-        Mount(sys.argv[1], sys.argv[3]),
+        Mount(sys.argv[1], sys.argv[3], sys.argv[4:] == ["writes"]),
         sys.argv[2],
         foreground=True,
         hard_remove=True,

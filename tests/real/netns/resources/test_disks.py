@@ -6,6 +6,7 @@ import mmap
 import os
 import pathlib
 import signal
+import sys
 import threading
 import time
 
@@ -13,6 +14,7 @@ import pytest
 
 from lab import Role
 from lab.disks import Disk, give_disks, why_impossible, why_no_throttle
+from real.witness import servers
 
 pytestmark = pytest.mark.skipif(bool(why_impossible()), reason=str(why_impossible()))
 
@@ -133,6 +135,53 @@ def test_a_fault_of_all_disks_moves_nothing(make, data, fault):
     with getattr(disks["alpha"], fault)(), getattr(disks["beta"], fault)():
         wait_shown(cluster, UNHEALTHY, f"on alpha, {words}", f"on beta, {words}")
         assert stays(cluster, VERDICT)
+    wait_shown(cluster, HEALTHY)
+    assert (cluster.owner("web"), cluster.status("alpha").epoch("web")) == ("alpha", epoch)
+
+
+def mount_share(cluster, place):
+    """Mounts one directory on all nodes. Returns the file with the delay of alpha's writes."""
+    behind = place.with_suffix(".server")
+    for directory in (place, behind):
+        directory.mkdir()
+    (behind / "log").touch()
+    for name in cluster.nodes:
+        delay = place.with_suffix(f".{name}")
+        delay.write_text("0")
+        command = [sys.executable, servers.HERE / "slow_mount.py", behind, place, delay, "writes"]
+        cluster.members[name].host.start("mount", command).wait_line("mounted", 60)
+    return place.with_suffix(".alpha")
+
+
+@contextlib.contextmanager
+def hung_share(delay):
+    def write(seconds):
+        delay.with_suffix(".new").write_text(seconds)
+        delay.with_suffix(".new").rename(delay)
+
+    write("inf")
+    try:
+        yield
+    finally:
+        write("0")
+
+
+@pytest.mark.parametrize("hung", ["share", "disk", "disk, with an optional share"])
+def test_a_role_that_names_a_share_is_not_killed_for_a_hang(make, data, tmp_path, hung):
+    pytest.importorskip("fusepy")
+    share = tmp_path / "share"
+    place = share if hung == "share" else data
+    resources = {"app": {"type": "process", "command": WRITER, "directory": place}}
+    if hung != "share":
+        resources["copy"] = {"type": "process", "command": WRITER, "directory": share}
+        resources["copy"]["critical"] = "no" if "optional" in hung else "yes"
+    cluster = make(roles=[Role("web", resources=resources)])
+    disks, delay = give_disks(cluster, data, mib=64), mount_share(cluster, share)
+    cluster.boot().wait_up("web", "alpha")
+    epoch = cluster.status("alpha").epoch("web")
+    with hung_share(delay) if hung == "share" else disks["alpha"].hang():
+        assert stays(cluster, BOUND)
+        wait_shown(cluster, UNHEALTHY, "is hung, and the role cannot leave it without fencing")
     wait_shown(cluster, HEALTHY)
     assert (cluster.owner("web"), cluster.status("alpha").epoch("web")) == ("alpha", epoch)
 
