@@ -10,8 +10,8 @@
 #include "config/probe.h"
 #include "config/role.h"
 #include "proto/base/backoff.h"
-#include "proto/policy/reach.h"
 #include "proto/policy/disk_health.h"
+#include "proto/policy/reach.h"
 
 constexpr int HUNG_STOP_MS = 5000;
 /* The delays of restarts in place, as in proto/resource/lifecycle.c. */

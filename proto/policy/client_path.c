@@ -5,9 +5,9 @@
  * hands over the roles with an address in that network, as when its interface has no carrier.
  *
  * There are two ways to know. The daemon asks hosts on that network, and reports the nodes that
- * reach what this node does not (reach.c). And if heartbeats use that network too, the other members
- * say in each echo on which paths they hear the owner. Both of these must then hold for four
- * heartbeats:
+ * reach what this node does not (reach.c). And if heartbeats use that network too, the other
+ * members say in each echo on which paths they hear the owner. Both of these must then hold for
+ * four heartbeats:
  *
  *   - some member that has an address in that network is heard, and every such member reports that
  *     it has not heard the owner there for a lease;

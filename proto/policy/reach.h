@@ -77,7 +77,7 @@ bool reach_has(struct reach *reach, const struct address *address);
 void reach_offer(struct reach *reach, const struct address *address, enum reach_kind kind);
 /* Sets this node's gateway on this network; a null pointer if it has none. */
 void reach_set_gateway(struct reach *reach, const struct address *address);
-/* Sets the address of a role that is up on the member; a null pointer if none is to be asked for. */
+/* Sets the address of a role that is up on the member; a null pointer if there is none. */
 void reach_set_owner(struct reach *reach, uint8_t member, const struct address *address);
 
 void reach_hear(struct reach *reach, uint8_t member, const struct reach_report *report,
@@ -98,5 +98,5 @@ void reach_cancel(struct reach *reach);
 
 /* Returns whether a target that has answered before has fallen silent. */
 bool reach_is_lost(const struct reach_target *target);
-/* Returns how this node stands on the network, for when it has not heard its partner `since` then. */
+/* Returns how this node stands on the network, having missed its partner `since` then. */
 enum side reach_side(const struct reach *reach, uint8_t partner, struct instant since);

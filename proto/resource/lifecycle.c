@@ -158,8 +158,8 @@ void lifecycle_refused(struct reconciler *step, struct instance *instance)
 }
 
 /* A critical resource that has never been up here, or whose restart has hung, is no better after
- * a second try, and another node may succeed. So a restart is used only if some role can keep waiting
- * for it. */
+ * a second try, and another node may succeed. So a restart is used only if some role can keep
+ * waiting for it. */
 static void count_failure(const struct reconciler *step, struct instance *instance)
 {
 	struct instance_history *now = &instance->now;

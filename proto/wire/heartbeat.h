@@ -17,8 +17,8 @@
 #include "proto/base/setup.h"
 #include "proto/base/stamp.h"
 #include "proto/wire/activity_report.h"
-#include "proto/wire/reach_report.h"
 #include "proto/wire/copies.h"
+#include "proto/wire/reach_report.h"
 #include "proto/wire/reports.h"
 
 enum claim_state { CLAIM_NONE, CLAIM_SEEKING, CLAIM_HOLDING, CLAIM_RELEASING };

@@ -42,6 +42,6 @@ struct client_trouble {
 	char text[CLIENT_WATCH_TEXT_BYTES]; /* "" if the network has no trouble */
 };
 
-/* Returns what is wrong on the network with that number, or a null pointer after the last network. */
+/* Returns what is wrong on the network with that number, or a null pointer after the last one. */
 const struct client_trouble *client_watch_trouble(const struct client_watch *watch,
                                                   unsigned network);
