@@ -10,7 +10,7 @@
 #include "daemon/peers/bulletin.h"
 #include "proto/member.h"
 
-enum { CLIENT_WATCH_TEXT_BYTES = 240 };
+enum { CLIENT_WATCH_TEXT_BYTES = 320 };
 
 struct client_watch;
 struct guard_channel;
