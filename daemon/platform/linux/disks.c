@@ -7,12 +7,18 @@
  * no space and no permission, and changes only the ctime of a directory. It waits for a frozen file
  * system, fails on a read-only one, and makes the journal write to the device. But it does not
  * queue behind the writes of data, so it can miss a disk that is only slow.
+ *
+ * The daemon's sandbox makes the directories of services read-only. There the chown still waits for
+ * a frozen file system, but sends nothing to the device. So a probe that could not write also waits
+ * for the requests of other programs, which the device's counters show to everyone.
  */
 #include "daemon/platform/disks.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <linux/magic.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -21,6 +27,7 @@
 #include <sys/statfs.h>
 #include <sys/statvfs.h>
 #include <sys/sysmacros.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "config/sizes.h"
@@ -42,6 +49,118 @@ static void note_error(struct disk_sample *sample, int number)
 			sample->error = -number;
 		}
 	}
+}
+
+/* --- the counters of a block device; see the kernel's Documentation/block/stat.rst */
+
+enum { READS = 0, WRITES = 4, IN_FLIGHT = 8, DISCARDS = 11, FLUSHES = 15, COUNTERS };
+
+static bool read_text(const char *path, char *text, size_t size)
+{
+	const int file = open(path, O_RDONLY | O_CLOEXEC);
+
+	if (file < 0)
+		return false;
+	const ssize_t length = read(file, text, size - 1);
+
+	(void)close(file);
+	text[length > 0 ? length : 0] = '\0';
+	return length > 0;
+}
+
+static bool read_counters(uint64_t device, uint64_t counters[COUNTERS])
+{
+	char path[64], text[384];
+	char *at = text;
+
+	(void)snprintf(path, sizeof path, "/sys/dev/block/%u:%u/stat", major(device),
+	               minor(device));
+	if (device == 0 || !read_text(path, text, sizeof text))
+		return false;
+	for (unsigned i = 0; i < COUNTERS; i++)
+		counters[i] = strtoull(at, &at, 10);
+	return true;
+}
+
+static uint64_t completed(const uint64_t counters[COUNTERS])
+{
+	return counters[READS] + counters[WRITES] + counters[DISCARDS] + counters[FLUSHES];
+}
+
+/* Some drivers lose count of their requests in flight, so someone must also be waiting. */
+static bool does_anyone_wait(void)
+{
+	static const char key[] = "procs_blocked ";
+	char *line = nullptr;
+	size_t size = 0;
+	bool waits = false;
+	FILE *file = fopen("/proc/stat", "re");
+
+	if (file == nullptr)
+		return false;
+	while (getline(&line, &size, file) > 0)
+		if (strncmp(line, key, strlen(key)) == 0)
+			waits = strtoull(line + strlen(key), nullptr, 10) > 0;
+	free(line);
+	(void)fclose(file);
+	return waits;
+}
+
+/* Returns when the device is idle, or has completed a request. */
+static void await_device(uint64_t device)
+{
+	constexpr struct timespec PAUSE = {.tv_nsec = 100'000'000};
+	uint64_t first[COUNTERS], now[COUNTERS];
+
+	if (!read_counters(device, first) || first[IN_FLIGHT] == 0)
+		return;
+	do
+		(void)nanosleep(&PAUSE, nullptr);
+	while (read_counters(device, now) && now[IN_FLIGHT] > 0 &&
+	       completed(now) == completed(first) && does_anyone_wait());
+}
+
+static dev_t read_number(const char *name)
+{
+	char path[PATH_MAX], text[32];
+	char *at = text;
+
+	(void)snprintf(path, sizeof path, "/sys/class/block/%s/dev", name);
+	if (!read_text(path, text, sizeof text))
+		return 0;
+	const unsigned high = (unsigned)strtoul(at, &at, 10);
+
+	return *at == ':' ? makedev(high, (unsigned)strtoul(at + 1, nullptr, 10)) : 0;
+}
+
+/* Returns the number of a device that mountinfo names, or 0. The sandbox hides it in /dev. */
+static dev_t find_device(const char *source)
+{
+	static const char mapper[] = "/dev/mapper/";
+	char path[PATH_MAX], name[NAME_MAX];
+	struct stat facts;
+	dev_t found = 0;
+
+	if (strncmp(source, "/dev/", strlen("/dev/")) != 0)
+		return 0;
+	if (stat(source, &facts) == 0)
+		return S_ISBLK(facts.st_mode) ? facts.st_rdev : 0;
+	if (strncmp(source, mapper, strlen(mapper)) != 0)
+		return read_number(source + strlen("/dev/"));
+	DIR *all = opendir("/sys/class/block");
+
+	if (all == nullptr)
+		return 0;
+	for (const struct dirent *entry; found == 0 && (entry = readdir(all)) != nullptr;) {
+		(void)snprintf(path, sizeof path, "/sys/class/block/%s/dm/name", entry->d_name);
+		if (!read_text(path, name, sizeof name))
+			continue;
+		name[strcspn(name, "\n")] = '\0';
+		if (strcmp(name, source + strlen(mapper)) == 0)
+			found = read_number(entry->d_name);
+	}
+	(void)closedir(all);
+	return found;
 }
 
 /* --- a block device */
@@ -74,7 +193,6 @@ struct mount_facts {
 static struct mount_facts read_mount(char *fields)
 {
 	char *rest = nullptr;
-	struct stat facts;
 
 	(void)strtok_r(fields, " ", &rest);
 	const char *source = strtok_r(nullptr, " ", &rest);
@@ -82,12 +200,9 @@ static struct mount_facts read_mount(char *fields)
 
 	if (source == nullptr || options == nullptr)
 		return (struct mount_facts){};
-	const bool is_device = strncmp(source, "/dev/", strlen("/dev/")) == 0 &&
-	                       stat(source, &facts) == 0 && S_ISBLK(facts.st_mode);
-
 	return (struct mount_facts){strncmp(options, "ro", 2) == 0 ||
 	                                strstr(options, ",emergency_ro") != nullptr,
-	                            is_device ? facts.st_rdev : 0};
+	                            find_device(source)};
 }
 
 static struct mount_facts find_mount(const struct statx *facts)
@@ -172,19 +287,21 @@ static bool write_block(int directory, struct disk_sample *sample)
 	return is_written;
 }
 
-/* A read-only mount, such as a sandbox has, still waits for a frozen file system. */
-static void synchronize(const char *path, struct disk_sample *sample)
+/* A read-only mount, such as a sandbox has, still waits for a frozen file system. Returns whether
+ * data was written. */
+static bool synchronize(const char *path, struct disk_sample *sample)
 {
 	int directory = open(path, DIRECTORY_FLAGS);
 
 	if (directory < 0) {
 		if (chown(path, (uid_t)-1, (gid_t)-1) != 0)
 			note_error(sample, errno);
-		return;
+		return false;
 	}
 	const bool is_aside = climb(&directory, true) || (sample->traits & SAMPLE_MOUNT_POINT) != 0;
+	const bool is_written = is_aside && write_block(directory, sample);
 
-	if (!is_aside || !write_block(directory, sample)) {
+	if (!is_written) {
 		(void)climb(&directory, false);
 		if (fchown(directory, (uid_t)-1, (gid_t)-1) != 0)
 			note_error(sample, errno);
@@ -192,6 +309,7 @@ static void synchronize(const char *path, struct disk_sample *sample)
 			note_error(sample, errno);
 	}
 	(void)close(directory);
+	return is_written;
 }
 
 static bool is_mount_point(const char *path, const struct statx *facts, dev_t device)
@@ -232,8 +350,8 @@ static void probe_directory(const char *path, const struct statx *facts, bool sy
 		sample->traits |= SAMPLE_SYSTEM;
 	if (access(path, W_OK) == 0)
 		sample->traits |= SAMPLE_WRITABLE;
-	if (syncs)
-		synchronize(path, sample);
+	if (syncs && !synchronize(path, sample))
+		await_device(sample->block_device);
 }
 
 /* Lists the types that only one host can mount at a time. ext2 and ext3 have the number of ext4. */
@@ -301,31 +419,12 @@ struct disk_sample platform_disk_probe(const char *path, bool syncs)
 	return sample;
 }
 
-/* The kernel's Documentation/block/stat.rst describes the file. */
 bool platform_disk_completions(const struct disk_sample *sample, uint64_t *count)
 {
-	constexpr unsigned READS = 0;
-	constexpr unsigned WRITES = 4;
-	char text[256];
-	uint64_t fields[WRITES + 1];
+	uint64_t counters[COUNTERS];
 
-	if (sample->block_device == 0)
+	if (!read_counters(sample->block_device, counters))
 		return false;
-	(void)snprintf(text, sizeof text, "/sys/dev/block/%u:%u/stat", major(sample->block_device),
-	               minor(sample->block_device));
-	const int file = open(text, O_RDONLY | O_CLOEXEC);
-
-	if (file < 0)
-		return false;
-	const ssize_t length = read(file, text, sizeof text - 1);
-	char *at = text;
-
-	(void)close(file);
-	if (length <= 0)
-		return false;
-	text[length] = '\0';
-	for (unsigned i = 0; i <= WRITES; i++)
-		fields[i] = strtoull(at, &at, 10);
-	*count = fields[WRITES] + ((sample->traits & SAMPLE_DEVICE) != 0 ? fields[READS] : 0);
+	*count = counters[WRITES] + ((sample->traits & SAMPLE_DEVICE) != 0 ? counters[READS] : 0);
 	return true;
 }
