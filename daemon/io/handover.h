@@ -37,6 +37,7 @@ enum handover_section {
 	/* keyed by name, for a start that judges a configuration edit */
 	HANDOVER_RUNNING_STRAYS = 20,
 	HANDOVER_DISK_PATHS = 25,
+	HANDOVER_ABANDONED = 26,
 };
 
 enum {

@@ -30,3 +30,6 @@ struct process_group process_group_of(int64_t pid);
 struct group_fate process_group_fate(const struct process_group *group);
 /* Does the same for a child and those of its descendants that can be found. */
 struct group_fate process_group_fate_of_child(const struct child_id *id);
+/* Finds what process_group_fate_of_child needs for the processes of a service. Returns false if the
+ * service has none, or if the system cannot show a pending kill. */
+bool process_group_of_service(const char *name, struct child_id *id);

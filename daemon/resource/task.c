@@ -218,15 +218,19 @@ static void forget_if_gone(struct task *task)
 		forget(task);
 }
 
-/* Returns whether the killed processes only wait for the hung disk that their role leaves. */
+/* Returns whether the killed processes only wait for the hung disk that their role leaves. The last
+ * system call of an interrupted `start` may still set something up, so that is waited for. */
 static bool is_left_to_disk(const struct task *task)
 {
 	const struct resource *resource = task->resource;
-	return task->ending == ENDING_KILLED && task->recheck.ns >= RECHECK_LAST.ns &&
-	       resource->config->type == RESOURCE_PROCESS && task->keeps_record &&
-	       abandon_is_allowed(resource) &&
-	       abandon_processes(resource,
-	                         process_group_fate_of_child(platform_child_id(task->child)));
+	if (task->ending != ENDING_KILLED || task->recheck.ns < RECHECK_LAST.ns || task->is_waiting)
+		return false;
+	const struct child_id *id = platform_child_id(task->child);
+	if (resource->config->type == RESOURCE_PROCESS)
+		return task->keeps_record && abandon_processes(resource, id, true);
+	const bool is_start = strcmp(task->what, "start") == 0;
+	return resource->ops != nullptr && resource->ops->dialect != nullptr &&
+	       (!is_start || task->has_ended) && abandon_processes(resource, id, is_start);
 }
 
 /* Reports `gone` if all the task's processes are gone; otherwise checks again later. */

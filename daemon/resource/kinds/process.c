@@ -17,6 +17,7 @@
 #include "daemon/io/handover.h"
 #include "daemon/platform/child.h"
 #include "daemon/platform/gate.h"
+#include "daemon/resource/abandon.h"
 #include "daemon/resource/kinds/health_port.h"
 #include "daemon/resource/kinds/sd_notify.h"
 #include "daemon/resource/orphan.h"
@@ -30,8 +31,9 @@ struct process {
 	bool is_ready;
 	/* owned; delays the change from ready to up; NULL without ready_delay */
 	struct timer *delay;
-	struct timer *poll; /* owned; checks whether a signal has stopped the program */
-	struct timer *hung; /* owned; ends the wait for the exit of a hung program */
+	struct timer *poll;      /* owned; checks whether a signal has stopped the program */
+	struct timer *hung;      /* owned; ends the wait for the exit of a hung program */
+	struct remains *remains; /* owned */
 	bool is_leaving;
 	bool was_asked; /* an earlier worker has already asked the program to exit */
 	struct readiness_socket *readiness; /* owned; NULL if the socket was never opened */
@@ -258,6 +260,7 @@ static void on_gone(void *context)
 	task_close(process->task);
 	process->task = NULL;
 	stop_listening(process);
+	remains_look(process->remains);
 	resource_report(process->resource, REPORT_DOWN);
 }
 
@@ -461,6 +464,7 @@ static void process_close(struct resource *resource)
 	timer_close(process->delay);
 	timer_close(process->poll);
 	timer_close(process->hung);
+	remains_close(process->remains);
 	free(process);
 }
 
@@ -476,12 +480,14 @@ static enum code process_open(struct resource *resource, struct error *error)
 	process->poll = timer_open(resource->context->loop, on_poll, process);
 	process->delay = has_delay ? timer_open(resource->context->loop, come_up, process) : NULL;
 	process->hung = timer_open(resource->context->loop, on_hung, process);
-	if (process->poll != NULL && process->hung != nullptr &&
+	process->remains = remains_open(resource);
+	if (process->poll != NULL && process->hung != nullptr && process->remains != nullptr &&
 	    (!has_delay || process->delay != NULL))
 		return CODE_OK;
 	timer_close(process->poll);
 	timer_close(process->hung);
 	timer_close(process->delay);
+	remains_close(process->remains);
 	free(process);
 	return error_set(error, CODE_SYSTEM, "out of memory");
 }

@@ -233,7 +233,7 @@ static void on_command_gone(void *context)
 	    script->commands[COMMAND_START].task == NULL) {
 		script->phase = SCRIPT_STOPPED;
 		resource_report(script->resource, REPORT_REFUSED);
-	} else {
+	} else if (!script_stop_abandon(script)) {
 		script_stop_proceed(script);
 	}
 }
@@ -347,7 +347,7 @@ static void on_sweep(void *context)
 	script_task_kill(&script->commands[COMMAND_START]);
 	if (script->phase != SCRIPT_VERIFYING)
 		script_task_kill(&script->commands[COMMAND_STATUS]);
-	if (script_kill_unit(script->resource))
+	if (script_kill_unit(script->resource) && !script_stop_abandon(script))
 		timer_set(script->sweep, KILL_RETRY);
 }
 
@@ -578,6 +578,7 @@ void script_close(struct resource *resource)
 	timer_close(script->next);
 	timer_close(script->limit);
 	timer_close(script->sweep);
+	remains_close(script->remains);
 	free(script);
 }
 
@@ -606,6 +607,11 @@ enum code script_open(struct resource *resource, struct error *error)
 	}
 	task_account(resource, &script->account);
 	script->has_account = resource->is_fit;
+	script->remains = remains_open(resource);
+	if (script->remains == nullptr) {
+		script_close(resource);
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	}
 	for (int i = 0; i < COMMANDS; i++)
 		script->commands[i] = (struct script_task){.resource = resource,
 		                                           .which = (enum script_action)i,

@@ -8,6 +8,7 @@
 
 #include "daemon/base/timer.h"
 #include "daemon/child/poller.h"
+#include "daemon/resource/abandon.h"
 #include "daemon/resource/kinds/script_command.h"
 #include "daemon/resource/orphan.h"
 #include "daemon/resource/resource.h"
@@ -86,6 +87,10 @@ struct script {
 	struct timer *limit;       /* owned; the timeout of `stop`, or of the `status` after it */
 	/* owned; fires when a forced release must kill the processes of `start` */
 	struct timer *sweep;
+	/* the service manager has the order of the current `stop`, and so restarts nothing */
+	bool is_stop_ordered;
+	bool is_abandoned;       /* the resource counts as down by the rule of abandon.h */
+	struct remains *remains; /* owned */
 	struct account account;
 	/* for the kind `service`: the timeouts that its unit has reported */
 	struct action_times reported;
@@ -113,6 +118,9 @@ void script_stop_proceed(struct script *script);
 void script_stop_ended(struct script *script, const char *problem);
 /* Kills a `stop` command that has timed out. */
 void script_stop_timed_out(struct script *script);
+/* Called while the resource's processes are being killed. Ends the stop, and returns true, if they
+ * only wait for a hung disk and killing them is enough. */
+bool script_stop_abandon(struct script *script);
 /* Applies a changed stop timeout to a running `stop` command. */
 void script_stop_retime(struct script *script);
 /* Writes to `out` why the last stop attempt has not proved that the script is down. */

@@ -10,7 +10,7 @@
  * `stop` is repeated indefinitely; an orderly release keeps the lease meanwhile. In a forced
  * release, other members do not wait beyond `release`: the claim stays `releasing`, which all of
  * them see. Processes that the commands leave behind are killed after `stop`, and in a forced
- * release during it.
+ * release during it. On a hung disk `stop` may never end; see script_stop_abandon.
  */
 #include "daemon/enforce/ledger.h"
 #include "daemon/resource/kinds/script.h"
@@ -20,6 +20,7 @@
 
 #include "config/command.h"
 #include "config/print.h"
+#include "daemon/platform/process_group.h"
 #include "daemon/platform/service_manager.h"
 #include "daemon/resource/tracking.h"
 #include "proto/base/backoff.h"
@@ -110,7 +111,7 @@ static void enter_stop(struct script *script)
 	(void)script_task_record(script->resource, SCRIPT_ENDS, NULL);
 	script->phase = SCRIPT_STOPPING;
 	script->stop_result = STOP_SUCCEEDED;
-	script->is_sparing = false;
+	script->is_sparing = script->is_stop_ordered = false;
 	script->attempts++;
 	script->kill_attempts = 0;
 	script->ends_in_time = script_task_has_processes(config);
@@ -163,6 +164,7 @@ static void finish(struct script *script)
 	resource->may_run = resource->is_stop_final = false;
 	resource->mark = (struct service_mark){0};
 	script->was_down = script->is_left_over = script->is_stop_adopted = false;
+	script->is_abandoned = false;
 	script->attempts = script->not_up = 0;
 	script->rest = REST_FIRST;
 	timer_stop(script->next);
@@ -170,6 +172,7 @@ static void finish(struct script *script)
 	timer_stop(script->sweep);
 	if (resource->stop_mode == STOP_RECORDED)
 		tracking_remove(resource, "script");
+	remains_look(script->remains);
 	resource_report(resource, REPORT_DOWN);
 }
 
@@ -272,6 +275,8 @@ static void leave_cleaning(struct script *script)
 	const struct dialect *dialect = dialect_of(script);
 	if (script->resource->stop_mode == STOP_STRAY)
 		finish_stray(script);
+	else if (script->is_abandoned)
+		finish(script);
 	else if (script->clearance == CLEAR_ASKED)
 		check_clearance(script);
 	else if (script->stop_result == STOP_SUCCEEDED && !dialect->is_stop_confirmed)
@@ -402,9 +407,40 @@ void script_stop_ended(struct script *script, const char *problem)
 	enter_cleaning(script);
 }
 
+/* The stop job stays with the service manager, which finishes it when the disk answers. The unit's
+ * stop commands only make its stop graceful, and would wait for the disk too. */
+static bool abandon_unit(const struct script *script)
+{
+	const struct resource *resource = script->resource;
+	struct child_id id;
+	return script->is_stop_ordered && resource->mark.stop_limit.ns == 0 &&
+	       resource->unit_stop.ns == 0 && !resource->is_stop_final &&
+	       service_can_be_killed(resource->config->unit) &&
+	       !service_try_kill(resource->config->unit, (struct service_mark){}, nullptr) &&
+	       process_group_of_service(resource->config->unit, &id) &&
+	       abandon_processes(resource, &id, true);
+}
+
+bool script_stop_abandon(struct script *script)
+{
+	const struct config_resource *config = script->resource->config;
+	if (script->phase != SCRIPT_STOPPING || !abandon_is_allowed(script->resource))
+		return false;
+	script->is_abandoned = config->unit[0] != '\0'
+	                           ? abandon_unit(script)
+	                           : config->kill_suffices == KILL_SUFFICES &&
+	                                 script->left_processes &&
+	                                 script->commands[COMMAND_START].task == nullptr;
+	if (script->is_abandoned)
+		enter_cleaning(script);
+	return script->is_abandoned;
+}
+
 void script_stop_timed_out(struct script *script)
 {
 	struct resource *resource = script->resource;
+	if (script_stop_abandon(script))
+		return;
 	/* Kill the unit's processes first; `stop` then notices that and exits by itself. */
 	if (script->kill_attempts < KILL_ATTEMPTS_MAX && script_kill_unit(resource)) {
 		if (script->kill_attempts++ == 0)

@@ -166,6 +166,8 @@ static bool take(struct resource *resource, enum script_action which, const char
 	}
 	if (!service_report_read(line, &report))
 		return false;
+	if (which == COMMAND_STOP)
+		script->is_stop_ordered = report.mark.is_stopping;
 	const bool begins_stop =
 	    report.mark.is_stopping && service_mark_awaits_stop(resource->mark);
 	resource->mark.is_stopping |= begins_stop;

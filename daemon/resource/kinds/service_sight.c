@@ -10,6 +10,7 @@
 #include <uv.h>
 
 #include "daemon/platform/platform.h"
+#include "daemon/platform/process_group.h"
 #include "daemon/platform/service_reserve.h"
 #include "daemon/resource/kinds/service_action.h"
 #include "daemon/resource/kinds/service_doubt.h"
@@ -41,6 +42,16 @@ enum service_sight service_sight_read(const char *line)
 
 enum watcher { WATCHER_STANDBY, WATCHER_OWNER, WATCHER_FOLLOWER };
 
+/* The manager gives up on processes that wait for a hung disk, but they are no running service. */
+static bool has_only_killed(const struct service_view *view)
+{
+	struct child_id id;
+	if (!view->has_processes || !process_group_of_service(view->name, &id))
+		return false;
+	const struct group_fate fate = process_group_fate_of_child(&id);
+	return fate.has_killed && !fate.may_run;
+}
+
 static enum service_sight sight_of(const struct service_view *view, enum watcher watcher)
 {
 	static const enum service_sight sights[] = {
@@ -57,6 +68,8 @@ static enum service_sight sight_of(const struct service_view *view, enum watcher
 	const enum service_sight sight = sights[view->state];
 	if (sight != SIGHT_DOWN)
 		return sight;
+	if (has_only_killed(view))
+		return SIGHT_STOPPING;
 	/* A down service with processes is starting: the manager announces the start later. */
 	if (view->state == SERVICE_DOWN && view->has_processes)
 		return SIGHT_STARTING;

@@ -63,6 +63,7 @@ OWN_MACHINES = (
     "test_file_locks.py",
     "test_sessions.py",
     "test_sbd.py",
+    "test_sick_disks.py",
 )
 VIP = "10.77.0.100/24"
 APP = {"app": {"type": "process", "command": "/bin/sleep infinity", "user": "sam"}}

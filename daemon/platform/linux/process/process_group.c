@@ -9,10 +9,12 @@
 
 #include <dirent.h>
 #include <errno.h>
+#include <fts.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "daemon/platform/blocking.h"
 #include "daemon/platform/linux/process/cgroup.h"
@@ -100,18 +102,40 @@ static struct census count_by_name(const struct process_group *group)
 	return census;
 }
 
-static struct census count_control_group(const char *group)
+static void examine_group(const char *group, struct census *census)
 {
-	char path[CHILD_GROUP_BYTES + 32], line[32];
-	struct census census = {};
+	char path[CHILD_PATH_BYTES + 32], line[32];
 	(void)snprintf(path, sizeof path, "%s/cgroup.threads", group);
 	FILE *file = fopen(path, "re");
-	if (file == nullptr)
-		return (struct census){.fate.may_run = errno != ENOENT};
+	if (file == nullptr) {
+		census->fate.may_run |= errno != ENOENT;
+		return;
+	}
 	while (fgets(line, sizeof line, file) != nullptr)
-		examine(strtoll(line, nullptr, 10), &census);
-	census.fate.may_run |= ferror(file) != 0;
+		examine(strtoll(line, nullptr, 10), census);
+	census->fate.may_run |= ferror(file) != 0;
 	(void)fclose(file);
+}
+
+/* A service may have made groups below its own. */
+static struct census count_control_group(const char *group)
+{
+	char top[CHILD_GROUP_BYTES];
+	struct census census = {};
+	(void)snprintf(top, sizeof top, "%s", group);
+	FTS *tree =
+	    fts_open((char *[]){top, nullptr}, FTS_PHYSICAL | FTS_NOCHDIR | FTS_NOSTAT, nullptr);
+	if (tree == nullptr)
+		return (struct census){.fate.may_run = true};
+	for (const FTSENT *entry; (entry = fts_read(tree)) != nullptr;) {
+		if (entry->fts_info == FTS_D && entry->fts_pathlen < CHILD_PATH_BYTES)
+			examine_group(entry->fts_path, &census);
+		else if (entry->fts_info == FTS_D ||
+		         (entry->fts_errno != 0 && entry->fts_errno != ENOENT))
+			census.fate.may_run = true;
+	}
+	census.fate.may_run |= errno != 0;
+	(void)fts_close(tree);
 	return census;
 }
 
@@ -166,4 +190,17 @@ struct group_fate process_group_fate_of_child(const struct child_id *id)
 	blocking_end();
 	census.fate.may_run |= again.fate.may_run || again.digest != census.digest;
 	return census.fate;
+}
+
+bool process_group_of_service(const char *name, struct child_id *id)
+{
+	char link[32];
+	const int group = service_group_find(name);
+	if (group < 0)
+		return false;
+	*id = (struct child_id){};
+	(void)snprintf(link, sizeof link, "/proc/self/fd/%d", group);
+	const ssize_t length = readlink(link, id->group, sizeof id->group);
+	(void)close(group);
+	return length > 0 && (size_t)length < sizeof id->group;
 }

@@ -19,3 +19,8 @@ struct group_fate process_group_fate_of_child(const struct child_id *)
 {
 	return (struct group_fate){.may_run = true};
 }
+
+bool process_group_of_service(const char *, struct child_id *)
+{
+	return false;
+}

@@ -139,6 +139,42 @@ def test_a_fault_of_all_disks_moves_nothing(make, data, fault):
     assert (cluster.owner("web"), cluster.status("alpha").epoch("web")) == ("alpha", epoch)
 
 
+DAEMON = "/bin/sh -c '(while sleep 0.2; do echo >>log; sync log; done) & echo $! >pid'"
+STUCK = {
+    "process": {"type": "process", "command": WRITER},
+    "script": {"type": "script", "start": DAEMON, "stop": "/bin/sh -c 'kill $(cat pid)'"},
+    "script whose stop hangs": {
+        "type": "script",
+        "start": DAEMON,
+        "stop": "/bin/sh -c 'kill $(cat pid); rm pid'",
+        "status": "/bin/sh -c 'kill -0 $(cat pid)'",
+        "kill_suffices": "yes",
+    },
+}
+
+
+@pytest.mark.parametrize("kind", [*STUCK, "follower"])
+def test_killed_processes_hold_no_role_and_get_no_second_copy(make, data, kind):
+    resources = {"app": {**STUCK.get(kind, STUCK["process"]), "directory": data}}
+    roles = [Role("web", resources=resources)]
+    if kind == "follower":
+        front = {"front": {"type": "process", "command": "/bin/sleep 1000"}}
+        roles = [
+            Role("lead", resources=front),
+            Role("web", resources=resources, **{"with": "lead"}),
+        ]
+    cluster = make(roles=roles)
+    disks = give_disks(cluster, data, mib=64)
+    cluster.boot().wait_up("web", "alpha")
+    with disks["alpha"].hang():
+        cluster.wait_up("web", "beta", timeout=BOUND)
+        cluster.must("alpha", "reload")
+        cluster.power_off("beta")
+        wait_shown(cluster, UNHEALTHY, "its killed processes still wait for their disk")
+        assert cluster.holds_for(5, lambda: cluster.owner("web", "alpha") != "alpha")
+    cluster.wait_up("web", "alpha", seen_by="alpha")
+
+
 def mount_share(cluster, place):
     """Mounts one directory on all nodes. Returns the file with the delay of alpha's writes."""
     behind = place.with_suffix(".server")
