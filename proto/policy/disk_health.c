@@ -19,6 +19,19 @@
 #include "proto/state/step.h"
 #include "proto/wire/wire.h"
 
+/* A probe may have failed the role before its disk counted as hung. */
+static void hurry_release(struct step *step, uint8_t r)
+{
+	struct claim *claim = &step->m->roles[r].claim;
+
+	if (claim->state != CLAIM_RELEASING || claim->forced || claim->policy.kills ||
+	    !disk_health_kills(step->m, r))
+		return;
+	claim->policy.kills = true;
+	if (!claim->release_due)
+		step_release(step, r);
+}
+
 void disk_health_hear_host(struct step *step, const struct event *event)
 {
 	struct member *m = step->m;
@@ -32,6 +45,7 @@ void disk_health_hear_host(struct step *step, const struct event *event)
 	own->working |= state == DISKS_GOOD || state == DISKS_TIGHT ? role_bit(r) : 0;
 	own->roomy |= state == DISKS_GOOD ? role_bit(r) : 0;
 	m->reports_disks = true;
+	hurry_release(step, r);
 	step_changed(step);
 }
 
@@ -122,6 +136,9 @@ bool disk_health_kills(const struct member *m, uint8_t r)
 
 	if (state != DISKS_HUNG && (!disks_are_sick(state) || m->setup->roles[r].copies == 0))
 		return false;
+	if (state == DISKS_HUNG && m->roles[r].claim.state == CLAIM_RELEASING &&
+	    m->roles[r].claim.reason == RELEASE_FAILED)
+		return true;
 	const struct claim *head = &m->roles[scheduler_head(m->setup, r)].claim;
 
 	return head->state == CLAIM_RELEASING && head->reason == RELEASE_DISK;

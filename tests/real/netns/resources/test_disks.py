@@ -142,6 +142,14 @@ def test_a_fault_of_all_disks_moves_nothing(make, data, fault):
 DAEMON = "/bin/sh -c '(while sleep 0.2; do echo >>log; sync log; done) & echo $! >pid'"
 STUCK = {
     "process": {"type": "process", "command": WRITER},
+    "process whose probe fails first": {
+        "type": "process",
+        "command": WRITER,
+        "probe": "exec /bin/touch probed",
+        "probe_interval": "500ms",
+        "probe_timeout": "1s",
+        "restart": "none",
+    },
     "script": {"type": "script", "start": DAEMON, "stop": "/bin/sh -c 'kill $(cat pid)'"},
     "script whose stop hangs": {
         "type": "script",
