@@ -53,7 +53,7 @@ static void note_error(struct disk_sample *sample, int number)
 
 /* --- the counters of a block device; see the kernel's Documentation/block/stat.rst */
 
-enum { READS = 0, WRITES = 4, IN_FLIGHT = 8, DISCARDS = 11, FLUSHES = 15, COUNTERS };
+enum { READS = 0, WRITES = 4, IN_FLIGHT = 8, DISCARDS = 11, FLUSHES = 15, COUNTERS = 16 };
 
 static bool read_text(const char *path, char *text, size_t size)
 {

@@ -3,9 +3,11 @@
  * The paths that a systemd unit names; see systemd.exec(5) and systemd.mount(5).
  */
 #include <errno.h>
+#include <pwd.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "config/mount.h"
@@ -28,12 +30,18 @@ static const struct setting {
     {"WorkingDirectory", ROLE_MAY_WRITE, nullptr}, {"RequiresMountsFor", ROLE_MAY_WRITE, nullptr},
 };
 
+constexpr unsigned UNDECIDED_MAX = 16;
+
 struct reading {
 	const struct sd_bus_api *api;
 	sd_bus_message *message;
 	disk_path_found *found;
 	void *context;
 	const char *what, *where, *options; /* of a mount unit; borrowed from the message */
+	const char *user;                   /* "" for root; borrowed too */
+	/* These are reported last, when the user is known. */
+	unsigned undecided_count;
+	const char *undecided[UNDECIDED_MAX];
 };
 
 /* systemd adds some of these to RequiresMountsFor= by itself. None holds a service's data. */
@@ -49,13 +57,17 @@ static bool is_of_system(const char *path)
 }
 
 /* A directory that systemd has yet to create will be on the file system of its base. */
-static void report(const struct reading *reading, const struct setting *setting, const char *value)
+static void report(struct reading *reading, const struct setting *setting, const char *value)
 {
 	char path[CONFIG_PATH_BYTES];
 
 	value += strspn(value, "-+!");
 	if (setting->base == nullptr) {
-		if (value[0] == '/' && !is_of_system(value))
+		if (value[0] != '/' || is_of_system(value))
+			return;
+		if (setting->use == ROLE_MAY_WRITE && reading->undecided_count < UNDECIDED_MAX)
+			reading->undecided[reading->undecided_count++] = value;
+		else
 			reading->found(reading->context, setting->use, value);
 	} else if (snprintf(path, sizeof path, "%s/%s", setting->base, value) < (int)sizeof path) {
 		reading->found(reading->context, setting->use,
@@ -63,7 +75,7 @@ static void report(const struct reading *reading, const struct setting *setting,
 	}
 }
 
-static int read_list(const struct reading *reading, const struct setting *setting)
+static int read_list(struct reading *reading, const struct setting *setting)
 {
 	const struct sd_bus_api *api = reading->api;
 	const char *value;
@@ -97,6 +109,8 @@ static int read_value(struct reading *reading, const char *name)
 		return -EBADMSG;
 	if (setting != nullptr)
 		report(reading, setting, value);
+	else if (strcmp(name, "User") == 0)
+		reading->user = value;
 	else if (strcmp(name, "What") == 0)
 		reading->what = value;
 	else if (strcmp(name, "Where") == 0)
@@ -124,6 +138,31 @@ static int read_unit(struct reading *reading)
 	return result;
 }
 
+/* The prober has neither the unit's user nor its view of the files, so it cannot try this. */
+static bool may_write(const char *user, const char *path)
+{
+	struct stat facts;
+
+	if (user[0] == '\0')
+		return true;
+	const struct passwd *entry = getpwnam(user);
+
+	if (entry == nullptr || stat(path, &facts) != 0)
+		return false;
+	return entry->pw_uid == 0 || entry->pw_uid == facts.st_uid ||
+	       (entry->pw_gid == facts.st_gid && (facts.st_mode & S_IWGRP) != 0);
+}
+
+static void report_undecided(const struct reading *reading)
+{
+	for (unsigned i = 0; i < reading->undecided_count; i++) {
+		const char *path = reading->undecided[i];
+
+		reading->found(reading->context,
+		               may_write(reading->user, path) ? ROLE_LOGS : ROLE_MAY_WRITE, path);
+	}
+}
+
 static void report_mount(const struct reading *reading)
 {
 	char device[CONFIG_PATH_BYTES];
@@ -146,7 +185,13 @@ enum code platform_service_paths(const char *name, disk_path_found *found, void 
 	const bool is_mount = suffix != nullptr && strcmp(suffix, ".mount") == 0;
 	struct sd_bus_api api;
 	/* A mount unit requires the directory above its own, where it writes nothing. */
-	struct reading reading = {&api, nullptr, is_mount ? ignore : found, context, "", "", ""};
+	struct reading reading = {.api = &api,
+	                          .found = is_mount ? ignore : found,
+	                          .context = context,
+	                          .what = "",
+	                          .where = "",
+	                          .options = "",
+	                          .user = ""};
 	sd_bus *bus = nullptr;
 	char *path = nullptr;
 
@@ -161,6 +206,8 @@ enum code platform_service_paths(const char *name, disk_path_found *found, void 
 		                         &reading.message, "s", "");
 	if (result >= 0)
 		result = read_unit(&reading);
+	if (result >= 0)
+		report_undecided(&reading);
 	reading.found = found;
 	if (result >= 0 && is_mount)
 		report_mount(&reading);
