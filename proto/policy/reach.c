@@ -50,14 +50,16 @@ struct span reach_tick(struct timing timing)
 	return span_longer(timing.heartbeat, span_ms(TICK_MS));
 }
 
-/* The node may have to try a second landmark, if no other node can ask the first. One tick is for
- * the other nodes to hear of the trouble, and one for their report. */
+/* At worst the node has to try a second landmark, because no other node can ask the first, and the
+ * other node has to replace a history with recent misses. One tick is for the other nodes to hear
+ * of the trouble, and one for their report. */
 struct span reach_verdict(struct timing timing)
 {
 	const struct span tick = reach_tick(timing);
 	const int64_t heartbeats = (tick.ns + timing.heartbeat.ns - 1) / timing.heartbeat.ns;
 
-	return span_times(timing.heartbeat, heartbeats * (REST_TICKS + 2 * SILENT_MISSES + 2));
+	return span_times(timing.heartbeat,
+	                  heartbeats * (REST_TICKS + SILENT_MISSES + HISTORY + 2));
 }
 
 void reach_begin(struct reach *reach, const struct address *network, uint8_t self,

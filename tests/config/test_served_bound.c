@@ -28,7 +28,7 @@ static const struct example {
 	int total_ms;
 	bool lacks_probe, needs_stop_command, may_stay;
 } examples[] = {
-    {"resources = ip\n" IP, .total_ms = 4600},
+    {"resources = ip\n" IP, .total_ms = 9400},
     {BOTH PROCESS, DISK_VERDICT_MS + 30'000, .lacks_probe = true},
     {BOTH PROCESS PROBE "probe_weight = 1\n", DISK_VERDICT_MS + 30'000, .lacks_probe = true},
     {BOTH PROCESS PROBE, .total_ms = (4 * (18'000 + 5000)) + DELAYS_MS},

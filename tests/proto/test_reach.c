@@ -179,13 +179,29 @@ START_TEST(a_dead_port_cuts_off_its_node_in_time_and_only_while_it_is_dead)
 
 		settle(net);
 		loss[node] = 100;
-		ck_assert_msg(time_until(net, 1U << node).ns <= reach_verdict(LAN).ns, "case %u",
-		              i);
+		ck_assert_msg(time_until(net, 1U << node).ns <= span_ms(3400).ns, "case %u", i);
 		for (unsigned t = 0; t < 600; t++)
 			ck_assert_msg(tick(net) == 1U << node, "case %u, tick %u", i, t);
 		loss[node] = 0;
 		ck_assert_int_le(time_until(net, 0).ns, span_ms(9000).ns);
 		ck_assert_uint_eq(run(net, 100), 0);
+	}
+}
+
+START_TEST(the_bound_holds_right_after_a_fault_of_the_other_port)
+{
+	for (unsigned i = 0; i < KINDS * SEEDS; i++) {
+		struct net *net = open_net(i % KINDS, i);
+
+		settle(net);
+		net->loss_in[BETA] = 100;
+		(void)run(net, 5 + i / KINDS);
+		net->loss_in[BETA] = 0;
+		net->loss_in[ALPHA] = 100;
+		const struct instant limit = instant_plus(net->now, reach_verdict(LAN));
+
+		while (tick(net) != 1U << ALPHA)
+			ck_assert_msg(instant_before(net->now, limit), "case %u", i);
 	}
 }
 
@@ -342,6 +358,7 @@ int main(void)
 	    a_dead_port_cuts_off_its_node_in_time_and_only_while_it_is_dead,
 	    a_port_that_loses_most_frames_counts_as_dead,
 	    a_port_that_is_dead_from_the_start_is_found,
+	    the_bound_holds_right_after_a_fault_of_the_other_port,
 	    a_client_that_the_owner_finds_only_after_the_fault_is_enough,
 	    nodes_whose_switch_has_lost_the_gateway_are_cut_off_although_they_hear_each_other,
 	    a_fault_that_all_nodes_share_cuts_nobody_off,

@@ -85,7 +85,7 @@ START_TEST(a_name_server_adds_a_resource_that_points_to_the_address)
 {
 	struct files *files =
 	    add(&(struct role_words){"ledger", "10.0.0.100/24", "books", "Books.example.org.",
-	                             "10.0.0.5, 10.0.0.6", "/etc/dns.key"},
+	                             "10.0.0.5, 10.0.0.6", "/etc/dns.key", NULL},
 	        "ledger");
 	const struct config_resource *name = &files->config.resources[2];
 	struct new_role other = {0};
@@ -97,7 +97,7 @@ START_TEST(a_name_server_adds_a_resource_that_points_to_the_address)
 	ck_assert(new_role_exists(&files->role, &files->config, "", false));
 	ck_assert_int_eq(new_role_read(&other,
 	                               &(struct role_words){"other", "10.0.0.101", NULL,
-	                                                    "books.example.org", NULL, NULL},
+	                                                    "books.example.org", NULL, NULL, NULL},
 	                               &error),
 	                 CODE_OK);
 	ck_assert_int_eq(new_role_check_unique(&other, &files->config, &error), CODE_EXISTS);
