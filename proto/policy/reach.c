@@ -83,6 +83,15 @@ static bool is_within(const struct reach *reach, struct instant then, int ticks,
 
 /* --- what is known of one target */
 
+static unsigned count_misses(uint32_t missed)
+{
+	unsigned count = 0;
+
+	for (; missed != 0; missed &= missed - 1)
+		count++;
+	return count;
+}
+
 static bool has_missed(const struct reach_target *target, unsigned questions)
 {
 	return (~target->missed & ((1U << questions) - 1)) == 0;
@@ -95,9 +104,9 @@ static bool has_answered(const struct reach_target *target, unsigned questions)
 
 static enum reach_state state_of(const struct reach_target *target)
 {
-	if (__builtin_popcount(target->missed & ((1U << SILENT_OF) - 1)) >= SILENT_MISSES)
+	if (count_misses(target->missed & ((1U << SILENT_OF) - 1)) >= SILENT_MISSES)
 		return REACH_SILENT;
-	return has_answered(target, ANSWERS_RUN) && __builtin_popcount(target->missed) <= 1
+	return has_answered(target, ANSWERS_RUN) && count_misses(target->missed) <= 1
 	           ? REACH_ANSWERS
 	           : REACH_UNSURE;
 }
@@ -274,7 +283,10 @@ void reach_hurry(struct reach *reach)
 void reach_hear(struct reach *reach, uint8_t member, const struct reach_report *report,
                 struct instant now)
 {
-	if (report->is_troubled && !is_troubled_peer(reach, member, now))
+	const bool is_new_proof = reach->is_troubled && report->entries->state == REACH_ANSWERS &&
+	                          reach->heard[member].report.entries->state != REACH_ANSWERS;
+
+	if (is_new_proof || (report->is_troubled && !is_troubled_peer(reach, member, now)))
 		reach_hurry(reach);
 	reach->heard[member].report = *report;
 	reach->heard[member].at = now;
@@ -610,6 +622,11 @@ bool reach_conclude(struct reach *reach, struct instant now, struct reach_report
 	reach->is_troubled = is_troubled(reach, now);
 	if (reach->is_troubled && !was_troubled)
 		reach_hurry(reach);
+	/* The verdict waits for the focus, so its history is filled without a pause. */
+	if (reach->quick_rounds == 0 && reach->focus != nullptr &&
+	    state_of(reach->focus) == REACH_UNSURE &&
+	    (reach->is_troubled || is_any_peer_troubled(reach, now)))
+		reach->quick_rounds = 1;
 	if (!reach->will_report && !reach->is_troubled)
 		return false;
 	reach->report_at = instant_plus(now, REPORT_AT_REST);
@@ -639,8 +656,7 @@ enum side reach_side(const struct reach *reach, uint8_t partner, struct instant 
 		if (each->kind == TARGET_MEMBER || !each->is_known)
 			continue;
 		knows_others = true;
-		hears_others |=
-		    has_answered_since(each, since) && __builtin_popcount(each->missed) <= 2;
+		hears_others |= has_answered_since(each, since) && count_misses(each->missed) <= 2;
 	}
 	if (!hears_others)
 		return knows_others ? SIDE_DOUBTED : SIDE_UNKNOWN;
