@@ -136,7 +136,6 @@ running_sources = files(
   'status/status.c',
   'status/voters.c',
   'vote_store/passive.c',
-  'worker/addresses.c',
   'worker/conditions.c',
   'worker/effects.c',
   'worker/events.c',
@@ -146,6 +145,7 @@ running_sources = files(
   'worker/renewer.c',
   'worker/retire.c',
   'worker/shutdown.c',
+  'worker/watches.c',
   'worker/wiring.c',
   'worker/worker.c',
 )

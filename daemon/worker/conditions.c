@@ -60,25 +60,6 @@ bool conditions_weigh(struct daemon *daemon, uint8_t role)
 	return true;
 }
 
-static void disks_found(void *context, uint8_t role, struct role_disks found)
-{
-	events_step(context, (struct event){.kind = EVENT_DISKS, .as.disks = {role, found}});
-}
-
-enum code conditions_open_disks(struct daemon *daemon, struct error *error)
-{
-	const struct disk_watcher_settings settings = {.config = &daemon->config,
-	                                               .member = &daemon->member,
-	                                               .loop = &daemon->loop,
-	                                               .log = daemon->log,
-	                                               .handover = daemon->handover,
-	                                               .context = daemon,
-	                                               .fitness = events_fitness,
-	                                               .found = disks_found};
-
-	return disk_watcher_open(&daemon->disks, &settings, error);
-}
-
 void conditions_learn_disks(void *context, uint8_t role, const struct disk_paths *paths)
 {
 	struct daemon *daemon = context;

@@ -196,7 +196,7 @@ struct daemon {
 	struct self_check self_check;
 	struct disk_watcher *disks; /* owned; NULL if no role of this node names a path */
 	struct standby *standby;
-	struct address_use *address_use; /* owned; NULL if no role of this node has an address */
+	struct address_use *address_use;   /* owned; NULL if no role of this node has an address */
 	struct client_watch *client_watch; /* likewise */
 	struct remote remote;
 	struct tickler *tickler;           /* owned; NULL if no address of this node has `tickle` */
@@ -246,10 +246,11 @@ void effects_observe(struct daemon *daemon);
  * `is_urgent` when the loop has ended. */
 void effects_wake_writers(struct daemon *daemon, bool is_urgent);
 
-/* --- addresses.c */
+/* --- watches.c */
 
-enum code addresses_open(struct daemon *daemon, struct error *error);
-void addresses_close(struct daemon *daemon);
+enum code watches_open_networks(struct daemon *daemon, struct error *error);
+void watches_close_networks(struct daemon *daemon);
+enum code watches_open_disks(struct daemon *daemon, struct error *error);
 
 /* --- events.c; `context` is the daemon */
 
@@ -291,7 +292,6 @@ bool conditions_store(struct daemon *daemon, uint8_t role, const struct conditio
 bool conditions_weigh(struct daemon *daemon, uint8_t role);
 /* Posts all conditions in the bulletin. Called for each heartbeat. */
 void conditions_post(struct daemon *daemon, struct instant now);
-enum code conditions_open_disks(struct daemon *daemon, struct error *error);
 /* Passes the paths of a role's replicated data to the disk watcher; `context` is the daemon. */
 void conditions_learn_disks(void *context, uint8_t role, const struct disk_paths *paths);
 

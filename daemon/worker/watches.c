@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Opens and closes the parts of the worker that watch the networks of the roles' addresses.
+ * Opens and closes the parts of the worker that watch the roles' networks and disks.
  */
 #include "daemon/worker/root.h"
 
@@ -9,7 +9,14 @@ static void step(void *context, struct event event)
 	events_step(context, event);
 }
 
-enum code addresses_open(struct daemon *daemon, struct error *error)
+static void report(void *context, const struct reach_report *reach, struct instant now)
+{
+	struct daemon *daemon = context;
+
+	bulletin_post(&daemon->bulletin, &(struct posting){POSTING_REACH, .as.reach = *reach}, now);
+}
+
+enum code watches_open_networks(struct daemon *daemon, struct error *error)
 {
 	const struct address_use_settings use = {.config = &daemon->config,
 	                                         .member = &daemon->member,
@@ -18,21 +25,40 @@ enum code addresses_open(struct daemon *daemon, struct error *error)
 	                                         .guard = daemon->guard_link.settings.channel};
 	const struct client_watch_settings watch = {.config = &daemon->config,
 	                                            .member = &daemon->member,
-	                                            .bulletin = &daemon->bulletin,
 	                                            .log = daemon->log,
 	                                            .guard = use.guard,
 	                                            .context = daemon,
-	                                            .step = step};
+	                                            .step = step,
+	                                            .report = report};
 
 	daemon->bulletin.ignored |= 1U << POSTING_REACH; /* the watch keeps these itself */
 	TRY(address_use_open(&daemon->address_use, &use, error));
 	return client_watch_open(&daemon->client_watch, &watch, error);
 }
 
-void addresses_close(struct daemon *daemon)
+void watches_close_networks(struct daemon *daemon)
 {
 	address_use_close(daemon->address_use);
 	daemon->address_use = nullptr;
 	client_watch_close(daemon->client_watch);
 	daemon->client_watch = nullptr;
+}
+
+static void disks_found(void *context, uint8_t role, struct role_disks found)
+{
+	events_step(context, (struct event){.kind = EVENT_DISKS, .as.disks = {role, found}});
+}
+
+enum code watches_open_disks(struct daemon *daemon, struct error *error)
+{
+	const struct disk_watcher_settings settings = {.config = &daemon->config,
+	                                               .member = &daemon->member,
+	                                               .loop = &daemon->loop,
+	                                               .log = daemon->log,
+	                                               .handover = daemon->handover,
+	                                               .context = daemon,
+	                                               .fitness = events_fitness,
+	                                               .found = disks_found};
+
+	return disk_watcher_open(&daemon->disks, &settings, error);
 }

@@ -696,8 +696,8 @@ enum code wiring_open(struct daemon *daemon, enum wiring_phase phase, struct err
 	    {AFTER_RUNNER, open_notifier},
 	    {AFTER_RUNNER, open_states},
 	    {AFTER_RUNNER, open_self_check},
-	    {AFTER_RUNNER, conditions_open_disks},
-	    {AFTER_RUNNER, addresses_open},
+	    {AFTER_RUNNER, watches_open_disks},
+	    {AFTER_RUNNER, watches_open_networks},
 	    {AFTER_RUNNER, open_rehearsals},
 	    {AFTER_RUNNER, open_suspension},
 	    {AFTER_RUNNER, open_remote},
@@ -755,7 +755,7 @@ void wiring_close(struct daemon *daemon)
 	daemon->disks = NULL;
 	standby_close(daemon->standby);
 	daemon->standby = NULL;
-	addresses_close(daemon);
+	watches_close_networks(daemon);
 	matcher_close(daemon->matcher);
 	daemon->matcher = NULL;
 	if (daemon->runner != NULL)

@@ -36,7 +36,8 @@ COMMANDS = ("tools/",)
 DAEMON_MAIN = "daemon/main/main.c"
 ROOT_HEADER = "daemon/worker/root.h"
 MAY_INCLUDE_ROOT = {
-    f"daemon/worker/{name}.c" for name in ("worker", "wiring", "events", "effects", "conditions")
+    f"daemon/worker/{name}.c"
+    for name in ("worker", "wiring", "watches", "events", "effects", "conditions")
 }
 
 

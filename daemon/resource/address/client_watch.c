@@ -204,14 +204,14 @@ static void heard(void *context, const struct address *address)
 static void tick(const struct client_watch *watch, struct watched *network, struct instant now)
 {
 	struct reach *reach = &network->reach;
-	struct posting posting = {.kind = POSTING_REACH};
+	struct reach_report report;
 	struct address questions[REACH_QUESTIONS_MAX];
 	const bool was_troubled = reach->is_troubled;
 
 	if (reach->is_open)
 		neighbours_read(network->neighbours, heard, reach);
-	if (network->can_ask && reach_conclude(reach, now, &posting.as.reach))
-		bulletin_post(watch->settings.bulletin, &posting, now);
+	if (network->can_ask && reach_conclude(reach, now, &report))
+		watch->settings.report(watch->settings.context, &report, now);
 	/* The trouble may only be that the interface has changed. */
 	if (instant_reached(now, network->survey_at) || (reach->is_troubled && !was_troubled))
 		survey(watch, network, now);

@@ -7,7 +7,6 @@
 
 #include "config/config.h"
 #include "daemon/io/log.h"
-#include "daemon/peers/bulletin.h"
 #include "proto/member.h"
 
 enum { CLIENT_WATCH_TEXT_BYTES = 320 };
@@ -18,11 +17,12 @@ struct guard_channel;
 struct client_watch_settings {
 	const struct config *config; /* all pointers are borrowed until client_watch_close */
 	const struct member *member;
-	struct bulletin *bulletin;
 	struct log *log;
 	struct guard_channel *guard; /* a null pointer if there is no guard */
 	void *context;
 	void (*step)(void *context, struct event event); /* called from client_watch_turn only */
+	/* sends the report to the other members */
+	void (*report)(void *context, const struct reach_report *report, struct instant now);
 };
 
 /* Leaves *watch unchanged if no role of this node has an address. The other functions accept a null

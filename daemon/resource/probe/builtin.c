@@ -15,12 +15,6 @@
 #include "daemon/platform/ping.h"
 #include "daemon/platform/process.h"
 
-bool probe_is_local_shortage(int failed)
-{
-	return failed == UV_EMFILE || failed == UV_ENFILE || failed == UV_ENOBUFS ||
-	       failed == UV_ENOMEM;
-}
-
 /* --- file */
 
 static enum code probe_ask_file(const struct probe_question *question, struct error *error)

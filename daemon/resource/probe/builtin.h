@@ -6,6 +6,8 @@
  */
 #pragma once
 
+#include <uv.h>
+
 #include "config/probe.h"
 #include "proto/base/error.h"
 
@@ -21,7 +23,11 @@ enum code probe_ask(enum probe_kind kind, const struct probe_question *question,
 
 /* Returns whether the libuv error is a shortage on the probing host, and so says nothing about the
  * resource. */
-bool probe_is_local_shortage(int failed);
+static inline bool probe_is_local_shortage(int failed)
+{
+	return failed == UV_EMFILE || failed == UV_ENFILE || failed == UV_ENOBUFS ||
+	       failed == UV_ENOMEM;
+}
 
 enum code probe_ask_tcp(const struct probe_question *question, struct error *error);
 /* These return CODE_DENIED only if another host has a certificate that cannot be verified. */
