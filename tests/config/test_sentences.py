@@ -25,6 +25,7 @@ PLACE = re.compile(r"(?<!%)%(?:\.\*)?(?:02)?(?:zu|[sducx])|\{[a-z]\}")
 # The last two are for the manual, see test_manual.py.
 ELSEWHERE = [
     "hkey_local_machine/",  # This is read in a file, and never said.
+    "/dev/disk/by-uuid/",  # This is a path.
     "the printed configuration has",
     "the INI library failed",
     "not enough memory",

@@ -319,7 +319,7 @@ REPLICAS = [
     Mutant(
         "lag-unbounded",
         IN_SYNC,
-        "if (progress_lag(progress, status).ns > m->setup->roles[r].max_lag.ns)",
+        "if (progress_lag(progress, status).ns > lag_limit(m, r, p).ns)",
         "if (false)",
         "a member that lags by more than max_lag leaves the set",
         OWNER,
