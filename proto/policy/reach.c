@@ -83,15 +83,6 @@ static bool is_within(const struct reach *reach, struct instant then, int ticks,
 
 /* --- what is known of one target */
 
-static unsigned count_misses(uint32_t missed)
-{
-	unsigned count = 0;
-
-	for (; missed != 0; missed &= missed - 1)
-		count++;
-	return count;
-}
-
 static bool has_missed(const struct reach_target *target, unsigned questions)
 {
 	return (~target->missed & ((1U << questions) - 1)) == 0;
@@ -104,11 +95,10 @@ static bool has_answered(const struct reach_target *target, unsigned questions)
 
 static enum reach_state state_of(const struct reach_target *target)
 {
-	if (count_misses(target->missed & ((1U << SILENT_OF) - 1)) >= SILENT_MISSES)
+	if (set_size(target->missed & ((1U << SILENT_OF) - 1)) >= SILENT_MISSES)
 		return REACH_SILENT;
-	return has_answered(target, ANSWERS_RUN) && count_misses(target->missed) <= 1
-	           ? REACH_ANSWERS
-	           : REACH_UNSURE;
+	return has_answered(target, ANSWERS_RUN) && set_size(target->missed) <= 1 ? REACH_ANSWERS
+	                                                                          : REACH_UNSURE;
 }
 
 bool reach_is_lost(const struct reach_target *target)
@@ -656,7 +646,7 @@ enum side reach_side(const struct reach *reach, uint8_t partner, struct instant 
 		if (each->kind == TARGET_MEMBER || !each->is_known)
 			continue;
 		knows_others = true;
-		hears_others |= has_answered_since(each, since) && count_misses(each->missed) <= 2;
+		hears_others |= has_answered_since(each, since) && set_size(each->missed) <= 2;
 	}
 	if (!hears_others)
 		return knows_others ? SIDE_DOUBTED : SIDE_UNKNOWN;
