@@ -217,10 +217,11 @@ enum disk_sharing disk_record_sharing(const struct disk_record *record)
 
 /* The writes that wait for a hung file system reach it when it answers again, even if their process
  * has exited. So they must not be able to meet those of the next owner. An unmount rules that out,
- * but it waits as long as they do, so only a reset would let the role move. */
+ * but it waits as long as they do, so only fencing or a reset would let the role move. Without an
+ * unmount the release may succeed, and nothing is fenced then. */
 bool disk_sharing_lets_leave(enum disk_sharing sharing, bool fences, bool reboots)
 {
-	return sharing == DISK_PRIVATE || fences || (sharing == DISK_HANDED_OVER && reboots);
+	return sharing == DISK_PRIVATE || (sharing == DISK_HANDED_OVER && (fences || reboots));
 }
 
 bool disk_tally_add(struct disk_tally *tally, const struct disk_record *record, struct instant now)

@@ -359,7 +359,7 @@ START_TEST(only_a_known_private_file_system_is_left_without_fencing)
 
 		ck_assert(disk_sharing_lets_leave(sharing, false, false) == rows[i].alone);
 		ck_assert(disk_sharing_lets_leave(sharing, false, true) == rows[i].with_reboot);
-		ck_assert(disk_sharing_lets_leave(sharing, true, false));
+		ck_assert(disk_sharing_lets_leave(sharing, true, false) == rows[i].with_reboot);
 	}
 }
 END_TEST

@@ -136,14 +136,15 @@ static const struct watch_path *find_tie(const struct disk_watcher *watcher, uin
 static void describe_tie(const struct watch_path *hung, const struct watch_path *tie,
                          char text[CONDITION_TEXT_BYTES])
 {
-	constexpr int PATH_SHOWN = 70;
+	constexpr int PATH_SHOWN = 56;
 
-	(void)snprintf(text, CONDITION_TEXT_BYTES,
-	               "the %s %.*s is hung, and the role cannot leave it without fencing: "
-	               "other nodes may use %.*s",
-	               (hung->record.sample.traits & SAMPLE_DEVICE) != 0 ? "disk" : "disk of",
-	               PATH_SHOWN, hung->path, PATH_SHOWN,
-	               strcmp(hung->path, tie->path) == 0 ? "it too" : tie->path);
+	(void)snprintf(
+	    text, CONDITION_TEXT_BYTES,
+	    "the %s %.*s is hung, and the role cannot leave it without fencing and a resource "
+	    "that unmounts it: "
+	    "other nodes may use %.*s",
+	    (hung->record.sample.traits & SAMPLE_DEVICE) != 0 ? "disk" : "disk of", PATH_SHOWN,
+	    hung->path, PATH_SHOWN, strcmp(hung->path, tie->path) == 0 ? "it too" : tie->path);
 }
 
 /* --- reports */
