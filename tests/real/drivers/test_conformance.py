@@ -71,13 +71,13 @@ def test_a_directory(top):
 
 
 def test_redis(top):
-    (top / "redis.conf").write_text("bind -192.0.2.1\nport 16398\nrequirepass pw\n")
+    (top / "redis.conf").write_text("port 16398\nrequirepass pw\n")
     ask = "redis-cli -e --no-auth-warning -a pw -h $FAILOVERD_ADDRESS -p 16398"
     assert "passes as an asynchronous driver" in passes(
         top,
         "nobody",
         "redis",
-        [f"config={top}/redis.conf", "directory=%d"],
+        [f"config={top}/redis.conf", "directory=%d", "listen=%a"],
         f"{ask} set $2 x",
         f"{ask} keys '*'",
     )
