@@ -49,6 +49,7 @@ def test_the_role_leaves_a_sick_disk_and_stays_away_from_one(make, kind, fault):
             served.outage(writer)
         assert served.wait_in_sync() == "alpha"
         # Redis exits when it cannot append, and its log does not say where its stream has ended.
+        # See tests/real/assumptions/redis-replica-exits-on-a-full-disk-and-forgets-its-stream.sh.
         needs_copy = kind is Redis and fault != "hung"
         assert needs_copy or "rebuilding" not in cluster.log("beta")[replica_since:]
 
