@@ -54,6 +54,16 @@ static const char *driver_detail(const struct dataset *s, const struct copy_view
 	           : status_condition(s->from, s->index, copy->member, CONDITION_COPY, s->now);
 }
 
+/* A primary keeps its state until several statuses have failed, but may already serve no client.
+ * Until then, other members learn of the failure only from the text of note_trouble in copy.c. */
+static bool is_primary_in_doubt(const struct dataset *s, const struct copy_view *copy)
+{
+	static const char prefix[] = "status failed: ";
+
+	return copy->member == s->view.primary &&
+	       strncmp(driver_detail(s, copy), prefix, strlen(prefix)) == 0;
+}
+
 static bool has_left_set(const struct dataset *s, const struct copy_view *copy)
 {
 	return s->view.shrunk_s != 0 && !s->view.is_void && !copy->is_in_set &&
@@ -179,12 +189,13 @@ static bool is_wait_planned(const struct role_scene *scene, const struct dataset
 	        planned_is_reconnecting(from->planned, from->member, s->index, s->now));
 }
 
-static enum severity severity_of(const struct role_scene *scene, const struct copy_view *copy)
+static enum severity severity_of(const struct role_scene *scene, const struct dataset *s,
+                                 const struct copy_view *copy)
 {
 	const bool is_current = copy->sync == SYNC_PRIMARY || copy->sync == SYNC_CURRENT ||
 	                        copy->sync == SYNC_FOLLOWING;
 
-	if (is_current && copy->fault == FAULT_NONE)
+	if (is_current && copy->fault == FAULT_NONE && !is_primary_in_doubt(s, copy))
 		return SEVERITY_GOOD;
 	if (is_planned(scene, copy))
 		return SEVERITY_PLANNED;
@@ -563,7 +574,7 @@ static void warn_of_copy(const struct status_health *health, const struct datase
 		              "role %s has a second primary: the replicated data on node %s also "
 		              "accepts writes",
 		              s->role->name, node);
-	else if (s->view.primary != NO_MEMBER && is_missed)
+	else if (s->view.primary != NO_MEMBER && (is_missed || is_primary_in_doubt(s, copy)))
 		json_sentence(health->risks, "%s: the replicated data on %s is %s", s->role->name,
 		              node, text);
 	else if (!copies_lack_current(&s->view) &&
@@ -657,7 +668,7 @@ struct copy_survey status_copies(cJSON *to, const struct role_scene *scene)
 	json_text(json, "outage", outage, true);
 	cJSON *list = cJSON_AddArrayToObject(json, "copies");
 	for (uint8_t i = 0; i < s.view.count; i++) {
-		const enum severity severity = severity_of(scene, &s.view.copies[i]);
+		const enum severity severity = severity_of(scene, &s, &s.view.copies[i]);
 
 		add_copy(list, &s, &s.view.copies[i], severity);
 		facts.worst = severity_worse(facts.worst, severity);

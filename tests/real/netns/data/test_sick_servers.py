@@ -2,6 +2,7 @@
 """A server that is alive, but serves no new client, is replaced. A client is the judge.
 Each fault returns the words with which the log has to name it."""
 
+import contextlib
 import os
 import signal
 import subprocess
@@ -59,3 +60,31 @@ def test_a_sick_server_is_replaced_as_a_replica_and_as_the_primary(make, kind, f
             if name == "beta":
                 assert served.wait_in_sync() == "alpha"
     assert not served.lost(writer, (began_at, ended_at))
+
+
+@pytest.mark.parametrize("kind", [Postgres, Maria])
+def test_no_member_is_healthy_while_the_status_of_the_primary_fails(make, kind):
+    """The freezer leaves no sign in the state of a process, so only a timeout shows it."""
+    if reason := groups.why_none("freezer"):
+        pytest.skip(reason)
+    served = kind(make).seed()
+    cluster, freezer = served.cluster, groups.Freezer(served.cluster.lab, "alpha")
+    seen = {}
+
+    def all_name_it():
+        for name in cluster.members.keys() - seen.keys():
+            status = cluster.status(name).json
+            if "status failed" in str(status["findings"]):
+                seen[name] = status["summary"]["state"]
+        return len(seen) == len(cluster.members)
+
+    with contextlib.ExitStack() as stack:
+        stack.callback(freezer.thaw)
+        freezer.freeze(served.pids("alpha"))
+        cluster.wait_for(all_name_it, lambda: f"all name the failure, not only {seen}", PATIENCE)
+    assert "healthy" not in seen.values(), seen
+    cluster.wait_for(
+        lambda: all(cluster.status(name).json["summary"]["state"] == "healthy" for name in seen),
+        lambda: f"all are healthy again, but: {served.complaints()}",
+        PATIENCE,
+    )
