@@ -26,6 +26,7 @@ enum code watches_open_networks(struct daemon *daemon, struct error *error)
 	const struct client_watch_settings watch = {.config = &daemon->config,
 	                                            .member = &daemon->member,
 	                                            .log = daemon->log,
+	                                            .handover = daemon->handover,
 	                                            .guard = use.guard,
 	                                            .context = daemon,
 	                                            .step = step,

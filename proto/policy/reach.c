@@ -222,6 +222,34 @@ void reach_set_owner(struct reach *reach, uint8_t member, const struct address *
 	replace(reach, &reach->roles[member], address, TARGET_ROLE);
 }
 
+static bool recall(struct reach_target *targets, unsigned count, const struct address *address)
+{
+	for (struct reach_target *each = targets; each < targets + count; each++)
+		if (each->kind != TARGET_NONE && address_is_same(&each->address, address))
+			return each->is_known = true;
+	return false;
+}
+
+bool reach_recall(struct reach *reach, const struct address *address)
+{
+	return recall(reach->landmarks, REACH_LANDMARKS_MAX, address) ||
+	       recall(reach->roles, MEMBERS_MAX, address);
+}
+
+static void remember(const struct reach_target *targets, unsigned count,
+                     struct reach_memory *memory)
+{
+	for (unsigned i = 0; i < count && memory->count < REACH_REMEMBERED_MAX; i++)
+		if (targets[i].is_known && targets[i].kind != TARGET_MEMBER)
+			memory->addresses[memory->count++] = targets[i].address;
+}
+
+void reach_remember(const struct reach *reach, struct reach_memory *memory)
+{
+	remember(reach->landmarks, REACH_LANDMARKS_MAX, memory);
+	remember(reach->roles, MEMBERS_MAX, memory);
+}
+
 /* --- what the other nodes say */
 
 static bool is_troubled_peer(const struct reach *reach, uint8_t p, struct instant now)
@@ -290,7 +318,7 @@ static bool is_working(const struct reach *reach, const struct reach_target *tar
 	return has_answered(target, 2) && is_within(reach, target->asked_at, REST_TICKS + 1, now);
 }
 
-static bool does_any_answer(const struct reach *reach, struct instant now)
+bool reach_hears_any(const struct reach *reach, struct instant now)
 {
 	bool does = false;
 
@@ -324,7 +352,7 @@ static enum merit merit_of(const struct reach *reach, const struct reach_target 
 	if (target->kind == TARGET_GATEWAY && state_of(target) != REACH_ANSWERS &&
 	    target->missed != 0 && (has_voucher || (target->is_known && !is_silent)))
 		return MERIT_DOUBTED;
-	if (has_voucher && (reach->better != 0 || !does_any_answer(reach, now)))
+	if (has_voucher && (reach->better != 0 || !reach_hears_any(reach, now)))
 		return MERIT_VOUCHED;
 	if (!is_silent && is_wanted(reach, target, now))
 		return MERIT_WANTED;
@@ -512,7 +540,7 @@ static void forget_if_gone(const struct reach *reach, struct reach_target *targe
 		? instant_before(target->answered_at, instant_minus(now, FILTERED_AFTER))
 		: target->kind != TARGET_GATEWAY && has_missed(target, 3);
 
-	if (has_left && does_any_answer(reach, now))
+	if (has_left && reach_hears_any(reach, now))
 		target->is_known = false;
 }
 
@@ -557,7 +585,7 @@ static void judge(struct reach *reach, struct instant now)
 	}
 	if (reach->better != 0 || focus == nullptr || state_of(focus) != REACH_SILENT ||
 	    !has_missed(focus, 1) || !is_within(reach, focus->asked_at, PROOF_TICKS, now) ||
-	    (focus->kind != TARGET_GATEWAY && does_any_answer(reach, now)))
+	    (focus->kind != TARGET_GATEWAY && reach_hears_any(reach, now)))
 		return;
 	reach->better = without_doubters(reach, vouchers(reach, &focus->address, PROOF_TICKS, now));
 	reach->missing = focus->address;

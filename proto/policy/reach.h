@@ -62,6 +62,15 @@ struct reach {
 	struct address missing;
 };
 
+enum { REACH_REMEMBERED_MAX = 16 };
+
+/* The addresses that have answered. Without them, the next worker would take a dead network for one
+ * in which questions never get an answer. */
+struct reach_memory {
+	uint8_t count;
+	struct address addresses[REACH_REMEMBERED_MAX];
+};
+
 /* Returns the shortest time between two rounds. */
 struct span reach_tick(struct timing timing);
 /* Returns the longest time from the death of a port until its node knows that it is cut off. */
@@ -80,6 +89,11 @@ void reach_set_gateway(struct reach *reach, const struct address *address);
 /* Sets the address of a role that is up on the member; a null pointer if there is none. */
 void reach_set_owner(struct reach *reach, uint8_t member, const struct address *address);
 
+/* Appends the targets that have answered, as far as there is room. */
+void reach_remember(const struct reach *reach, struct reach_memory *memory);
+/* Notes that the address has answered an earlier worker. Returns false if it is no target yet. */
+bool reach_recall(struct reach *reach, const struct address *address);
+
 void reach_hear(struct reach *reach, uint8_t member, const struct reach_report *report,
                 struct instant now);
 void reach_answer(struct reach *reach, const struct address *address);
@@ -96,6 +110,8 @@ unsigned reach_ask(struct reach *reach, struct instant now,
 /* Discards the round, because this host could not send its questions. */
 void reach_cancel(struct reach *reach);
 
+/* Returns whether anything on the network answers this node. */
+bool reach_hears_any(const struct reach *reach, struct instant now);
 /* Returns whether a target that has answered before has fallen silent. */
 bool reach_is_lost(const struct reach_target *target);
 /* Returns how this node stands on the network, having missed its partner `since` then. */

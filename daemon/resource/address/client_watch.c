@@ -29,6 +29,7 @@ struct watched {
 	struct span survey_pause;
 	uint16_t unread; /* the members whose last report may name new landmarks */
 	struct reach reach;
+	struct reach_memory earlier; /* from the previous worker, until each is a target again */
 	struct client_trouble trouble;
 };
 
@@ -107,6 +108,50 @@ static void offer(const struct client_watch *watch, struct watched *network,
 		            is_member(config, address) ? TARGET_MEMBER : kind);
 }
 
+static void key_of(const struct watched *network, char key[HANDOVER_KEY_BYTES])
+{
+	(void)snprintf(key, HANDOVER_KEY_BYTES, "%u %s", network->family, network->interface);
+}
+
+static void save_memory(const struct client_watch *watch, const struct watched *network)
+{
+	struct reach_memory memory = network->earlier;
+	char key[HANDOVER_KEY_BYTES];
+
+	key_of(network, key);
+	reach_remember(&network->reach, &memory);
+	handover_put(watch->settings.handover, HANDOVER_LANDMARKS, key, &memory, sizeof memory);
+}
+
+static void load_memory(const struct client_watch *watch, struct watched *network)
+{
+	struct reach_memory *memory = &network->earlier;
+	char key[HANDOVER_KEY_BYTES];
+
+	key_of(network, key);
+	bool is_valid = handover_get(watch->settings.handover, HANDOVER_LANDMARKS, key, memory,
+	                             sizeof *memory) &&
+	                memory->count <= REACH_REMEMBERED_MAX;
+
+	for (uint8_t i = 0; is_valid && i < memory->count; i++)
+		is_valid = memory->addresses[i].family == network->family;
+	if (!is_valid)
+		*memory = (struct reach_memory){};
+}
+
+/* An address that is no target after the first surveys is gone from this network. */
+static void recall(const struct client_watch *watch, struct watched *network)
+{
+	struct reach_memory *earlier = &network->earlier;
+
+	for (uint8_t i = earlier->count; i-- > 0;) {
+		offer(watch, network, &earlier->addresses[i], TARGET_NEIGHBOUR);
+		if (reach_recall(&network->reach, &earlier->addresses[i]) ||
+		    network->survey_pause.ns == SURVEY_AT_REST.ns)
+			earlier->addresses[i] = earlier->addresses[--earlier->count];
+	}
+}
+
 static void survey(const struct client_watch *watch, struct watched *network, struct instant now)
 {
 	const struct config *config = watch->settings.config;
@@ -130,6 +175,7 @@ static void survey(const struct client_watch *watch, struct watched *network, st
 	for (unsigned i = 0; i < found.count; i++)
 		if (!reach_has(reach, &found.hosts[i]))
 			offer(watch, network, &found.hosts[i], TARGET_NEIGHBOUR);
+	save_memory(watch, network);
 }
 
 static void read_reports(const struct client_watch *watch, struct watched *network)
@@ -219,6 +265,7 @@ static void tick(const struct client_watch *watch, struct watched *network, stru
 		return;
 	read_reports(watch, network);
 	update_owners(watch, network, now);
+	recall(watch, network);
 	for (unsigned i = 0, count = reach_ask(reach, now, questions); i < count; i++)
 		if (!neighbours_ask(network->neighbours, &questions[i]))
 			reach_cancel(reach);
@@ -242,6 +289,8 @@ static struct client_trouble trouble_of(const struct client_watch *watch,
 		    setup->members[__builtin_ctz(reach->better)].name, self);
 		return trouble;
 	}
+	trouble.is_outage = reach->roles[setup->self].kind != TARGET_NONE &&
+	                    !reach_hears_any(reach, reach->asked_at);
 	if (reach_is_lost(reach->landmarks))
 		(void)snprintf(
 		    trouble.text, sizeof trouble.text,
@@ -385,6 +434,7 @@ static bool add_address(struct client_watch *watch, uint8_t role,
 	network->survey_at = INSTANT_PAST;
 	address_interface(resource, network->interface);
 	reach_begin(&network->reach, &resource->address, setup->self, setup->timing, INSTANT_PAST);
+	load_memory(watch, network);
 	network->neighbours = neighbours_open(watch->network, network->family);
 	return network->neighbours != nullptr;
 }
@@ -439,8 +489,10 @@ void client_watch_close(struct client_watch *watch)
 {
 	if (watch == nullptr)
 		return;
-	for (unsigned i = 0; i < watch->count; i++)
+	for (unsigned i = 0; i < watch->count; i++) {
+		save_memory(watch, &watch->networks[i]);
 		neighbours_close(watch->networks[i].neighbours);
+	}
 	network_close(watch->network);
 	free(watch);
 }

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "config/config.h"
+#include "daemon/io/handover.h"
 #include "daemon/io/log.h"
 #include "proto/member.h"
 
@@ -18,6 +19,7 @@ struct client_watch_settings {
 	const struct config *config; /* all pointers are borrowed until client_watch_close */
 	const struct member *member;
 	struct log *log;
+	struct handover *handover;
 	struct guard_channel *guard; /* a null pointer if there is no guard */
 	void *context;
 	void (*step)(void *context, struct event event); /* called from client_watch_turn only */

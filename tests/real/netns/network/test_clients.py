@@ -108,6 +108,12 @@ def test_ports_that_all_fail_are_named_and_move_nothing(make):
         cluster.switch.unplug(name, CLIENTS)
     wait_all_say(cluster, "no longer answers")
     assert stays(cluster)
+    for name in cluster.nodes:
+        since = boottime()
+        cluster.must(name, "reload")
+        cluster.wait_log(name, "no longer answers", since)
+    wait_all_say(cluster, "NOT HEALTHY")
+    assert stays(cluster, 3)
 
 
 def test_an_owner_keeps_its_role_if_no_other_node_could_take_it(make):
