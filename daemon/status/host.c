@@ -296,5 +296,9 @@ void status_host(cJSON *json, const struct status_health *health, const struct s
 		json_sentence(health->problems, "%s", from->strays->settings.unadopted);
 	add_watchdog(json, from, now);
 	add_escalation(json, warnings, from);
+}
+
+void status_journal(cJSON *json, const struct status_sources *from)
+{
 	add_journal(json, journal_recent(from->journal));
 }

@@ -190,6 +190,8 @@ void status_faults(const struct status_health *health, const struct status_sourc
 
 void status_host(cJSON *json, const struct status_health *health, const struct status_sources *from,
                  struct instant now);
+/* This section has no findings, so the search for them each second leaves it out. */
+void status_journal(cJSON *json, const struct status_sources *from);
 
 /* --- change.c */
 

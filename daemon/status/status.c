@@ -180,6 +180,7 @@ cJSON *status_json(const struct status_sources *from, struct instant now)
 	json_bool(json, "starting", member_is_starting(from->member, now));
 	json_ms(json, "clock_ms", instant_since(now, (struct instant){0}));
 	health = add_sections(json, from, now);
+	status_journal(json, from);
 	status_faults(&health, from, now);
 	health_close(&health, json);
 	return json;
