@@ -13,7 +13,7 @@ need redis-server redis-cli
 primary() { redis-cli -p 16398 "$@"; }
 copies() { primary info | tr -d '\r' | sed -n 's/^sync_full://p'; }
 says() { words=$1 && shift && redis-cli "$@" 2>&1 | grep -q "$words"; }
-has_exited() { primary set item "$(printf %8192s x)" >/dev/null && ! says PONG -p 16399 ping; }
+has_exited() { primary set item "$(printf %8192s x)" >/dev/null && says refused -p 16399 ping; }
 start_replica() {
 	redis-server --bind 127.0.0.1 --port 16399 --dir disk --save '' --appendonly yes \
 		--crash-memcheck-enabled no --replicaof 127.0.0.1 16398 >>log 2>&1 &
