@@ -502,19 +502,54 @@ static enum code take_secret_files(const struct field *field, void *at, const ch
 	           : code;
 }
 
+/* Replaces the commas that value_words would not read as quoted by blanks. */
+static void blank_commas(char *text)
+{
+	char quote = '\0';
+	for (char *at = text; *at != '\0'; at++) {
+		if (*at == '\\' && quote != '\'' && at[1] != '\0')
+			at++;
+		else if (*at == quote)
+			quote = '\0';
+		else if (quote == '\0' && (*at == '\'' || *at == '"'))
+			quote = *at;
+		else if (quote == '\0' && *at == ',')
+			*at = ' ';
+	}
+}
+
 static enum code take_disks(const struct field *, void *at, const char *text, struct error *error)
 {
 	constexpr unsigned DISKS_MAX = 8;
 	const struct command *paths = at;
-	char path[CONFIG_PATH_BYTES];
+	char path[CONFIG_PATH_BYTES], words[CONFIG_LINE_BYTES];
 	struct error doubt;
-	TRY(value_words(text, at, &doubt, error));
+	(void)snprintf(words, sizeof words, "%s", text);
+	blank_commas(words);
+	TRY(value_words(words, at, &doubt, error));
 	if (paths->word_count == 0 || paths->word_count > DISKS_MAX)
-		return error_set(error, CODE_INVALID, "expected 1 to %u paths, separated by blanks",
+		return error_set(error, CODE_INVALID,
+		                 "expected 1 to %u paths, separated by commas or blanks",
 		                 DISKS_MAX);
 	for (unsigned i = 0; i < paths->word_count; i++)
 		TRY(value_path(command_word(paths, i), path, error));
 	return CODE_OK;
+}
+
+/* A command needs no quotes for a comma, but a path in this list does. */
+static bool format_disks(const void *at, const struct config *, struct text *out)
+{
+	const struct command *paths = at;
+	for (unsigned i = 0; i < paths->word_count; i++) {
+		const char *path = command_word(paths, i);
+		if (i > 0)
+			text_add_char(out, ' ');
+		if (strchr(path, ',') != nullptr && strpbrk(path, "';") == nullptr)
+			text_format(out, "'%s'", path);
+		else
+			command_format_word(path, out);
+	}
+	return paths->word_count > 0;
 }
 
 static bool format_command(const void *at, const struct config *config, struct text *out)
@@ -600,7 +635,7 @@ static const struct kind {
     [VALUE_RULE] = {"routing rule", .parse = route_parse_rule},
     [VALUE_UNIT] = {"unit name", .parse = unit_parse},
     [VALUE_START_PARAMETERS] = {"words", take_start_parameters, format_command, .is_list = false},
-    [VALUE_DISKS] = {"list of 1 to 8 absolute paths", take_disks, format_command, .is_list = false},
+    [VALUE_DISKS] = {"list of 1 to 8 absolute paths", take_disks, format_disks, .is_list = false},
     [VALUE_HOST] = {"full host name", .parse = dns_host},
     [VALUE_SPN] = {"service principal name", .parse = dns_spn},
     [VALUE_TARGET] = {"list of addresses, or one full host name", .parse = dns_targets},
