@@ -338,6 +338,35 @@ enum code probe_read(const struct config_probe *probe, struct probe_question *qu
 	return code == CODE_OK ? check_zones(&question->targets, error) : code;
 }
 
+/* Returns the kind that is meant by a probe that begins with its target, or PROBE_KINDS. */
+static unsigned kind_of_target(const char *word)
+{
+	if (strncmp(word, "tls://", strlen("tls://")) == 0)
+		return PROBE_TLS;
+	if (strstr(word, "://") != nullptr)
+		return strncmp(word, "http", strlen("http")) == 0 ? PROBE_HTTP : PROBE_TCP;
+	if (value_is_absolute(word))
+		return PROBE_EXEC;
+	return strpbrk(word, ":.") != nullptr ? PROBE_TCP : PROBE_KINDS;
+}
+
+/* The message does not repeat the target, which may contain a password. */
+static enum code refuse_bare_target(const char *word, struct error *error)
+{
+	static const char *const examples[PROBE_KINDS] = {
+	    [PROBE_TCP] = "127.0.0.1:5432",
+	    [PROBE_HTTP] = "http://127.0.0.1:8080/",
+	    [PROBE_TLS] = "127.0.0.1:443",
+	    [PROBE_EXEC] = "/usr/local/bin/check",
+	};
+	const unsigned kind = kind_of_target(word);
+	if (kind == PROBE_KINDS)
+		return CODE_OK;
+	return error_set(error, CODE_INVALID,
+	                 "the first word must be the kind of probe, as in `probe = %s %s`",
+	                 kinds[kind].word, examples[kind]);
+}
+
 enum code probe_parse(const char *text, struct config_probe *probe, struct error *doubt,
                       struct error *error)
 {
@@ -348,6 +377,7 @@ enum code probe_parse(const char *text, struct config_probe *probe, struct error
 	memset(&found, 0, sizeof found);
 	doubt->code = CODE_OK;
 	(void)snprintf(word, sizeof word, "%.*s", (int)length, text);
+	TRY(refuse_bare_target(word, error));
 	enum code code = probe_find(word, &found.kind, error);
 	if (code != CODE_OK)
 		return code;
