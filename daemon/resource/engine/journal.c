@@ -363,16 +363,17 @@ static void log_kill(struct runner *runner, const struct reconcile_action *actio
 	          span_string_rounded(instance_at(runner, action->instance)->is.stop_timeout).text);
 }
 
+/* This is no final verdict: the processes may still exit, or be left to a hung disk. */
 static void log_stuck(struct runner *runner, const struct reconcile_action *action)
 {
 	const struct instance *instance = instance_at(runner, action->instance);
 	const char *detail = runner->resources[action->instance]->detail;
 	char text[MESSAGE_BYTES] = "";
 	if (!instance->is.is_everywhere && instance->stray.state == STRAY_NONE)
-		snprintf(text, sizeof text, ", so role %s is not released",
+		snprintf(text, sizeof text, "; a release of role %s has to wait for it",
 		         role_name(runner, action->role));
-	log_write(runner->context.log, LEVEL_ERROR, "resource %s: cannot be stopped%s%s%s",
-	          name_at(runner, action->instance), text, detail[0] == '\0' ? "" : ": ", detail);
+	log_write(runner->context.log, LEVEL_ERROR, "resource %s: cannot be stopped yet%s%s%s",
+	          name_at(runner, action->instance), detail[0] == '\0' ? "" : ": ", detail, text);
 }
 
 static void log_retry(struct runner *runner, const struct reconcile_action *action)

@@ -103,6 +103,7 @@ def test_a_stop_that_takes_long_keeps_the_lease(cluster):
             "alpha tries to kill it",
         )
         until(lambda: "cannot be stopped" in cluster.alpha.log, "in vain")
+        assert "a release of role web has to wait for it" in cluster.alpha.log
         assert cluster.alpha.status()["roles"][0]["claim"] == "releasing"
         assert "may run on two nodes" not in cluster.alpha.log
     cluster.owned("beta")
