@@ -40,7 +40,12 @@ static void warn_of_unfit(cJSON *list, const struct status_sources *from,
 		if (!node->reachable || !lacks || (owns && !is_deferred))
 			continue;
 		const char *why = status_bar(from, view->setup_role, node->member, now);
+		const char *sick = status_condition(from, view->setup_role, node->member,
+		                                    CONDITION_DISK_SICK, now);
 
+		/* status_faults names each sick disk, whether or not it bars its node. */
+		if (sick[0] != '\0' && strcmp(why, sick) == 0)
+			continue;
 		json_sentence(
 		    list, "%s cannot run on %s%s%s%.160s", setup->roles[view->setup_role].name,
 		    setup->members[node->member].name, owns ? " after the maintenance" : "",
