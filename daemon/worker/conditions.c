@@ -9,6 +9,7 @@
 #include "config/replicated.h"
 #include "daemon/journal/events.h"
 #include "daemon/platform/platform.h"
+#include "daemon/readiness/disks/first_probe.h"
 #include "daemon/worker/root.h"
 #include "proto/policy/fitness.h"
 
@@ -32,8 +33,13 @@ static void log_bar(struct daemon *daemon, uint8_t role, const char *before)
  * even without a change. */
 bool conditions_store(struct daemon *daemon, uint8_t role, const struct condition *condition)
 {
+	const struct condition first_probe = condition_make(CONDITION_CHECKING, FIRST_PROBE_TEXT);
 	char before[CONDITION_TEXT_BYTES];
 
+	/* The end of a standby command does not end the wait for the disks. */
+	if (condition->code == CONDITION_CHECKING && condition->text[0] == '\0' &&
+	    first_probe_is_awaited(daemon->disks, role))
+		condition = &first_probe;
 	(void)snprintf(before, sizeof before, "%s", host_role_bar(&daemon->roles[role], 0));
 	const bool is_new = host_role_set(&daemon->roles[role], condition);
 

@@ -2,6 +2,9 @@
 /*
  * Opens and closes the parts of the worker that watch the roles' networks and disks.
  */
+#include <string.h>
+
+#include "daemon/readiness/disks/first_probe.h"
 #include "daemon/worker/root.h"
 
 static void step(void *context, struct event event)
@@ -50,6 +53,19 @@ static void disks_found(void *context, uint8_t role, struct role_disks found)
 	events_step(context, (struct event){.kind = EVENT_DISKS, .as.disks = {role, found}});
 }
 
+/* The watcher neither replaces nor ends the CONDITION_CHECKING of a standby command. When that one
+ * ends, conditions_store puts the watcher's in its place. */
+static void disks_fitness(void *context, uint8_t role, enum condition_code code, const char *why)
+{
+	struct daemon *daemon = context;
+	const char *present = host_role_text(&daemon->roles[role], code);
+
+	if (code == CONDITION_CHECKING && present[0] != '\0' &&
+	    strcmp(present, FIRST_PROBE_TEXT) != 0)
+		return;
+	events_fitness(daemon, role, code, why);
+}
+
 enum code watches_open_disks(struct daemon *daemon, struct error *error)
 {
 	const struct disk_watcher_settings settings = {.config = &daemon->config,
@@ -58,7 +74,7 @@ enum code watches_open_disks(struct daemon *daemon, struct error *error)
 	                                               .log = daemon->log,
 	                                               .handover = daemon->handover,
 	                                               .context = daemon,
-	                                               .fitness = events_fitness,
+	                                               .fitness = disks_fitness,
 	                                               .found = disks_found};
 
 	return disk_watcher_open(&daemon->disks, &settings, error);

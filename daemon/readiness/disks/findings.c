@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "daemon/io/log.h"
+#include "daemon/readiness/disks/first_probe.h"
 #include "daemon/readiness/disks/watcher_state.h"
 #include "proto/member.h"
 #include "proto/policy/scheduler.h"
@@ -147,6 +148,59 @@ static void describe_tie(const struct watch_path *hung, const struct watch_path 
 	    hung->path, PATH_SHOWN, strcmp(hung->path, tie->path) == 0 ? "it too" : tie->path);
 }
 
+/* --- the first probe */
+
+/* A prober that does not start says nothing about a disk, so it bars no node for long. */
+static void follow_first_probe(struct watch_path *path, struct instant now)
+{
+	constexpr int ANSWER_MS = 1'000;
+	constexpr int PROBER_START_MS = 2'000;
+	const struct disk_record *record = &path->record;
+
+	if (path->first == FIRST_OVER)
+		return;
+	const bool has_no_prober =
+	    !record->is_probing &&
+	    (path->source->account->is_failing ||
+	     (path->first == FIRST_AWAITED && path->asked_at.ns == INSTANT_PAST.ns &&
+	      instant_reached(now, instant_plus(path->added_at, span_ms(PROBER_START_MS)))));
+
+	if (record->tested_at.ns != INSTANT_PAST.ns || has_no_prober)
+		path->first = FIRST_OVER;
+	else if (record->is_probing &&
+	         instant_reached(now, instant_plus(record->began_at, span_ms(ANSWER_MS))))
+		path->first = FIRST_OVERDUE;
+}
+
+/* Returns a path of the role whose first probe is in that state, or nullptr. A node that has the
+ * role is no target anyway, and is not to be disturbed. */
+static const struct watch_path *find_first(const struct disk_watcher *watcher, uint8_t r,
+                                           enum first_probe state)
+{
+	if (watcher->settings.member->roles[r].claim.state != CLAIM_NONE)
+		return nullptr;
+	for (unsigned i = 0; i < watcher->slot_count; i++) {
+		const struct watch_path *path = watcher->paths[i];
+
+		if (path != nullptr && !path->is_dropped && set_has(path->source->roles, r) &&
+		    path->first == state)
+			return path;
+	}
+	return nullptr;
+}
+
+static void describe_overdue(const struct watch_path *path, char text[CONDITION_TEXT_BYTES])
+{
+	(void)snprintf(
+	    text, CONDITION_TEXT_BYTES, "the %s %.150s has not answered its first probe yet",
+	    (path->record.sample.traits & SAMPLE_DEVICE) != 0 ? "disk" : "disk of", path->path);
+}
+
+bool first_probe_is_awaited(const struct disk_watcher *watcher, uint8_t role)
+{
+	return watcher != nullptr && watcher->reported[role].is_checking;
+}
+
 /* --- reports */
 
 /* A hang that the role cannot leave is only shown. To the member the state is unknown, so it keeps
@@ -171,17 +225,28 @@ static void report_role(struct disk_watcher *watcher, uint8_t r, struct instant 
 	const struct role_disks found = tie != nullptr ? (struct role_disks){.state = DISKS_UNKNOWN}
 	                                               : disk_tally_result(&tally);
 
-	watcher->reported[r] = (struct watched_role){found, tally.fault};
-	if (worst != nullptr) {
-		if (tie != nullptr)
-			describe_tie(worst, tie, text);
-		else
-			describe(worst, tally.fault, text);
-		settings->fitness(settings->context, r, code_of(tally.fault), text);
-	}
-	if (before.fault != DISK_FINE &&
-	    (worst == nullptr || code_of(before.fault) != code_of(tally.fault)))
-		settings->fitness(settings->context, r, code_of(before.fault), nullptr);
+	const struct watch_path *overdue =
+	    tally.fault < DISK_FULL ? find_first(watcher, r, FIRST_OVERDUE) : nullptr;
+	struct watched_role after = {.found = found};
+
+	if (overdue != nullptr)
+		describe_overdue(overdue, text);
+	else if (tie != nullptr)
+		describe_tie(worst, tie, text);
+	else if (worst != nullptr)
+		describe(worst, tally.fault, text);
+	if (overdue != nullptr || worst != nullptr)
+		after.code = overdue != nullptr ? CONDITION_DISK_SICK : code_of(tally.fault);
+	after.is_checking =
+	    after.code != CONDITION_DISK_SICK && find_first(watcher, r, FIRST_AWAITED) != nullptr;
+	watcher->reported[r] = after;
+	if (after.code != CONDITION_NONE)
+		settings->fitness(settings->context, r, after.code, text);
+	if (before.code != CONDITION_NONE && before.code != after.code)
+		settings->fitness(settings->context, r, before.code, nullptr);
+	if (before.is_checking != after.is_checking)
+		settings->fitness(settings->context, r, CONDITION_CHECKING,
+		                  after.is_checking ? FIRST_PROBE_TEXT : nullptr);
 	if (found.state != before.found.state || found.since.ns != before.found.since.ns)
 		settings->found(settings->context, r, found);
 }
@@ -189,8 +254,10 @@ static void report_role(struct disk_watcher *watcher, uint8_t r, struct instant 
 void disk_findings_report(struct disk_watcher *watcher, struct instant now)
 {
 	for (unsigned i = 0; i < watcher->slot_count; i++)
-		if (watcher->paths[i] != nullptr && !watcher->paths[i]->is_dropped)
+		if (watcher->paths[i] != nullptr && !watcher->paths[i]->is_dropped) {
+			follow_first_probe(watcher->paths[i], now);
 			log_path(watcher, watcher->paths[i], now);
+		}
 	for (uint64_t left = watcher->roles; left != 0; left &= left - 1)
 		report_role(watcher, (uint8_t)__builtin_ctzll(left), now);
 }

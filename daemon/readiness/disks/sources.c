@@ -23,6 +23,7 @@ struct carried {
 	bool was_writable, was_read_write, was_unconfined;
 	uint64_t file_system, block_device;
 	uint64_t traits;
+	uint64_t first; /* an enum first_probe */
 	/* For a probe that waits: its start and last progress, and its process. Otherwise 0. */
 	int64_t began_ns, moved_ns;
 	struct child_id process;
@@ -35,6 +36,7 @@ static const struct keyvalue_field carried_fields[] = {
     {"file-system", KEYVALUE_SERIAL, offsetof(struct carried, file_system), 8},
     {"block-device", KEYVALUE_SERIAL, offsetof(struct carried, block_device), 8},
     {"traits", KEYVALUE_NUMBER, offsetof(struct carried, traits), 8},
+    {"first", KEYVALUE_NUMBER, offsetof(struct carried, first), 8},
     {"began", KEYVALUE_NUMBER, offsetof(struct carried, began_ns), 8},
     {"moved", KEYVALUE_NUMBER, offsetof(struct carried, moved_ns), 8},
     {"pid", KEYVALUE_NUMBER, offsetof(struct carried, process.pid), 8},
@@ -63,6 +65,7 @@ static void save_path(struct watch_path *path)
 	                          .was_unconfined = record->was_unconfined,
 	                          .file_system = record->sample.file_system,
 	                          .block_device = record->sample.block_device,
+	                          .first = path->first,
 	                          .traits = record->sample.traits & ~(unsigned)SAMPLE_FAILS};
 	const struct child_id *process = nullptr;
 
@@ -103,6 +106,7 @@ static void load_path(struct watch_path *path)
 	const struct child_before before = {.id = &carried.process, .mark = "FAILOVERD_PROBER"};
 
 	carry(path, HANDOVER_LOAD, &carried);
+	path->first = carried.first < FIRST_OVER ? (enum first_probe)carried.first : FIRST_OVER;
 	record->was_writable = carried.was_writable;
 	record->was_read_write = carried.was_read_write;
 	record->was_unconfined = carried.was_unconfined;
@@ -161,6 +165,7 @@ static void add_path(struct watch_source *source, enum disk_use use, const char 
 	*path = (struct watch_path){.source = source,
 	                            .record = disk_record_make(use),
 	                            .is_unsure = true,
+	                            .added_at = platform_now(),
 	                            .due_at = INSTANT_PAST,
 	                            .asked_at = INSTANT_PAST};
 	(void)snprintf(path->path, sizeof path->path, "%s", name);

@@ -264,6 +264,7 @@ static void on_ended(void *context, const char *why)
 	for (unsigned i = 0; i < watcher->slot_count; i++)
 		if (is_asked(watcher->paths[i], account))
 			disk_record_abandon(&watcher->paths[i]->record);
+	timer_set(watcher->timer, (struct span){});
 }
 
 enum code disk_watcher_open(struct disk_watcher **watcher,

@@ -33,6 +33,9 @@ struct watch_source {
 	struct instant list_at;
 };
 
+/* See first_probe.h. These numbers are passed to the next worker. */
+enum first_probe { FIRST_AWAITED, FIRST_OVERDUE, FIRST_OVER };
+
 struct watch_path {
 	struct watch_source *source;
 	char path[CONFIG_PATH_BYTES];
@@ -48,6 +51,8 @@ struct watch_path {
 	/* The prober of an earlier worker, if its probe of this path still hangs. */
 	struct child *earlier;
 	enum disk_fault logged;
+	enum first_probe first;
+	struct instant added_at;
 };
 
 struct disk_watcher {
@@ -63,7 +68,8 @@ struct disk_watcher {
 	uint64_t running;                       /* those that were up here at the last turn */
 	struct watched_role {
 		struct role_disks found;
-		enum disk_fault fault;
+		enum condition_code code; /* of the gravest fault, or CONDITION_NONE */
+		bool is_checking;
 	} reported[ROLES_MAX];
 };
 
