@@ -22,6 +22,7 @@ tools_sources = import_sources + files(
   'check/check.c',
   'check/cloud.c',
   'check/cluster.c',
+  'check/disks.c',
   'check/dnsmasq.c',
   'check/exposure.c',
   'check/fencing.c',

@@ -9,6 +9,7 @@
 
 #include "daemon/readiness/self_check.h"
 #include "tools/check/checks.h"
+#include "tools/check/disks.h"
 
 enum when { ALWAYS, WITHOUT_DAEMON, WITH_DAEMON };
 
@@ -48,6 +49,7 @@ static const struct {
     {"notify", check_notify, ALWAYS},
     {"matches", check_matches, ALWAYS},
     {"status", check_status, WITH_DAEMON},
+    {"status", check_disk_faults, WITH_DAEMON},
     {"fencing", check_fences, ALWAYS},
     {"unfencing", check_unfencing, ALWAYS},
     {"daemon", check_as_daemon, WITH_DAEMON},

@@ -92,9 +92,7 @@ static bool is_mounted(const char *place)
 	return device_of(place) != 0 && device_of(place) != device_of(parent);
 }
 
-/* Returns whether the file is on a file system that a resource mounts but has not mounted here. If
- * so, `why` explains that. */
-static bool check_is_unmounted(const struct check *check, const char *path, struct error *why)
+bool check_is_unmounted(const struct check *check, const char *path, struct error *why)
 {
 	for (uint8_t i = 0; i < check->config->resource_count; i++) {
 		const struct config_resource *resource = &check->config->resources[i];

@@ -22,6 +22,9 @@ struct check_subject {
 	bool has_privileged; /* a command runs a program whose privilege the sandbox denies */
 };
 
+/* Returns whether the file is on a file system that a resource mounts but has not mounted here. If
+ * so, `why` explains that. */
+bool check_is_unmounted(const struct check *check, const char *path, struct error *why);
 /* Reports a file as MISSING, or as unknown if it is on a role's file system that is not mounted
  * here. */
 void subject_miss(struct check_subject *on, const char *what, const char *path, const char *why);

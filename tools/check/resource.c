@@ -24,6 +24,7 @@
 #include "daemon/resource/kinds/script.h"
 #include "daemon/resource/kinds/table.h"
 #include "tools/check/checks.h"
+#include "tools/check/disks.h"
 #include "tools/check/program.h"
 #include "tools/check/report.h"
 #include "tools/client/exposed.h"
@@ -532,6 +533,7 @@ static void check_resource(struct check *check, const struct config_resource *re
 		by_type[resource->type](check, resource);
 	if (resource->type == RESOURCE_SERVICE)
 		check_learn_unit_stop(check, resource);
+	check_disk_paths(check, resource);
 	check_overlap(check, resource);
 	check_secret_files(check, resource->name, &resource->secret_files);
 	/* A MISSING row about probes with a weight does not keep the resource from starting, since

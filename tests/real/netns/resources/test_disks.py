@@ -2,6 +2,7 @@
 """A plain service whose disk hangs, fills up or turns read-only, on the owner, a standby or all."""
 
 import contextlib
+import json
 import mmap
 import os
 import pathlib
@@ -27,6 +28,7 @@ FAULTS = {
     "fill": "is full",
     "make_read_only": "is read-only",
 }
+HUNG = ": it is frozen, or its device does not answer"
 #: It does not stop when it is asked, and on a hung disk not even when it is killed.
 WRITER = "/bin/sh -c 'trap \"\" TERM; while sleep 0.2; do echo >>log; sync log; done'"
 
@@ -57,6 +59,10 @@ def wait_shown(cluster, code, *sentences, timeout=VERDICT + 2):
         )
 
     cluster.wait_for(is_shown, lambda: f"{code} and {sentences} in {seen()}", timeout)
+
+
+def flat(cluster, name, *words):
+    return " ".join(cluster.command(name, *words)[1].split())
 
 
 def stays(cluster, seconds, node="alpha"):
@@ -309,15 +315,79 @@ def test_a_file_system_that_moves_with_the_role_is_not_left_when_it_is_full(make
     data.mkdir()
     mount = {"type": "ocf", "agent": "ocf:heartbeat:Filesystem", "param.directory": data}
     # The machines share one kernel, so two mounts of the device cannot harm it.
-    mount["accept_overlap"] = "yes"
+    mount |= {"accept_overlap": "yes", "disks": data / "lost+found"}
     cluster = make(roles=[Role("web", resources={"mount": mount})])
     disk = Disk(cluster.lab, "alpha", tmp_path / "shared", 64)
     cluster.roles[0].resources["mount"] |= {"param.device": disk.device, "param.fstype": "ext4"}
     cluster.write_configuration()
     cluster.boot().wait_up("web", "alpha")
+    assert "resource mount has not mounted" in flat(cluster, "beta", "check")
     with disk.fill():
         wait_shown(cluster, UNHEALTHY, f"on alpha, the disk of {data} is full")
         assert stays(cluster, VERDICT)
         cluster.must("w1", "move", "web", "beta")
         wait_shown(cluster, UNHEALTHY, f"on beta, the disk of {data} is full")
         assert "on alpha, the disk" not in cluster.command("w1", "status")[1]
+
+
+def test_a_restarted_standby_is_no_target_before_its_disk_has_answered(make, data):
+    cluster, disks = boot(make, data)
+    epoch = cluster.status("alpha").epoch("web")
+    cluster.end_daemon("beta", signal.SIGTERM)
+    cluster.wait_for(lambda: "beta" not in cluster.running(), "the daemon has exited")
+    with disks["beta"].hang():
+        cluster.start("beta")
+
+        def is_refused_until_hung():
+            assert cluster.command("w1", "move", "web", "beta")[0] != 0
+            return f"on beta, the disk of {data} is hung" in flat(cluster, "w1", "status")
+
+        cluster.wait_for(is_refused_until_hung, "the hang is shown", VERDICT + 5)
+        assert cluster.status("alpha").epoch("web") == epoch
+    wait_shown(cluster, HEALTHY)
+    cluster.must("w1", "move", "web", "beta")
+
+
+def test_the_last_node_does_not_wait_for_its_first_probe(make, data):
+    cluster, disks = boot(make, data)
+    cluster.end_daemon("beta", signal.SIGTERM)
+    cluster.wait_for(lambda: "beta" not in cluster.running(), "the daemon has exited")
+    with disks["beta"].hang():
+        cluster.start("beta")
+        wait_shown(cluster, DEGRADED, f"on beta, the disk of {data} has not answered")
+        cluster.must("beta", "reload")
+        assert cluster.command("w1", "move", "web", "beta")[0] != 0
+        cluster.power_off("alpha")
+        cluster.wait_up("web", "beta")
+
+
+def test_status_and_check_name_a_sick_disk_once(make, data):
+    cluster, disks = boot(make, data, key="disks")
+    words = f"the disk of {data} is hung"
+    with disks["beta"].hang():
+        wait_shown(cluster, DEGRADED, f"on beta, {words}")
+        for name in cluster.running():
+            risks = json.loads(cluster.command(name, "status", "--json")[1])["risks"]
+            assert [risk for risk in risks if words in risk] == [f"web: on beta, {words}{HUNG}"]
+        assert flat(cluster, "beta", "check").count(words) == 1
+        assert words not in flat(cluster, "alpha", "check")
+
+
+def test_check_has_a_row_for_each_path_and_none_bars_the_node(make, data, tmp_path):
+    (tmp_path / "file").touch()
+    expected = {
+        str(data): ("ok", ""),
+        str(tmp_path / "absent"): ("warning", "is not watched"),
+        str(tmp_path / "file"): ("warning", "is a file"),
+        "/proc": ("warning", "stores no data"),
+        "/dev/null": ("warning", "neither a directory nor a block device"),
+    }
+    cluster, _ = boot(make, data, disks=", ".join(expected))
+    rows = json.loads(cluster.command("beta", "check", "--json")[1])["rows"]
+    rows = [row for row in rows if row["subject"] == "app disks"]
+    for row, (path, (verdict, words)) in zip(rows, expected.items(), strict=True):
+        assert row["verdict"] == verdict
+        assert row["text"].startswith(path)
+        assert words in row["text"]
+    wait_shown(cluster, HEALTHY)
+    cluster.must("w1", "move", "web", "beta")
