@@ -7,6 +7,7 @@ cost as much as the interpreter. Each module therefore defines its own TYPE_CHEC
 takes as true, and quotes the annotations that Python 3.9 could not evaluate.
 """
 
+import errno
 import os
 import sys
 
@@ -30,6 +31,9 @@ WORD = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz_.@+,-"
 REQUEST_LINE_BYTES = 2048
 #: A verb returns this to leave the status to the resident driver.
 NO_STATUS = object()
+#: Puts a file that already has disk space at a path. A driver with a reserve sets this: see
+#: failoverd_drivers/reserve.py.
+take_spare: "Callable[[str], bool]" = lambda _: False  # noqa: E731
 
 
 class Failure(Exception):
@@ -165,24 +169,28 @@ def sync(path: "str | bytes") -> None:
         os.close(descriptor)
 
 
+def overwrite(path: str, text: str, mode: int, is_durable: bool) -> None:
+    """Writes a file in place, so that the blocks which it has are used again."""
+    with open(os.open(path, os.O_WRONLY | os.O_CREAT, mode), "wb") as file:
+        os.fchmod(file.fileno(), mode)
+        file.write(text.encode(errors="surrogateescape"))
+        file.truncate()
+        if is_durable:
+            os.fsync(file.fileno())
+
+
 def write(path: str, text: str, mode: int = 0o600, is_durable: bool = True) -> bool:
     """Replaces a file atomically. Returns whether its text has changed."""
     if read(path) == text:
         return False
     temporary = path + ".new"
     try:
-        with open(
-            temporary,
-            "w",
-            encoding="utf-8",
-            errors="surrogateescape",
-            opener=lambda name, flags: os.open(name, flags, mode),
-        ) as file:
-            os.fchmod(file.fileno(), mode)
-            file.write(text)
-            file.flush()
-            if is_durable:
-                os.fsync(file.fileno())
+        try:
+            overwrite(temporary, text, mode, is_durable)
+        except OSError as error:
+            if error.errno not in (errno.ENOSPC, errno.EDQUOT) or not take_spare(temporary):
+                raise
+            overwrite(temporary, text, mode, is_durable)
     except OSError as error:
         remove(temporary)
         raise OSError(error.errno, error.strerror, path) from None

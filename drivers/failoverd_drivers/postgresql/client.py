@@ -111,6 +111,7 @@ class Connection:
 
     handle = None
     is_pending = False  # the answer to a query has not been read
+    has_timed_out = False  # a late answer may still arrive, so no other query can follow
 
     def __init__(self, who: str, seconds: "float | None", reach: float, **place: str) -> None:
         self.pq, self.who, self.seconds = load(), who, seconds
@@ -163,6 +164,7 @@ class Connection:
 
     def wait(self, event: int) -> None:
         if not self.is_ready(self.seconds, event):
+            self.has_timed_out = True
             raise Silent(f"{self.who} does not answer")
 
     def submit(self, statements: str) -> None:

@@ -52,6 +52,7 @@ UNARCHIVED = "unarchived"  # the last segment that a stopped primary could not a
 LAST_TIMELINE = "last-timeline"  # the system identifier, and the role's timeline as last seen
 NEW_SLOT = "new-slot"  # holds the time when the primary last published a new obstacle to moves
 SLOTS_FETCHED = "slots-fetched"  # the last `follow` stopped the replica to give it slots
+CUT_OFF = "cut-off"  # names the last postmaster that was stopped for a cut-off record
 POOL_PAUSED = "pool-paused"
 FORMER_POOLS = "former-pools"  # holds param.pgbouncer from before a restart or reload
 UNREADABLE = "unreadable"  # names the primary's file at which the last copy failed

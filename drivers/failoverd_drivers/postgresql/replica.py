@@ -156,6 +156,23 @@ def wake_startup(server: "Server") -> None:
         send(int(pid), signal.SIGHUP)
 
 
+def stops_for_cut_off_record(server: "Server", primary: "Primary", replayed: int) -> bool:
+    """Stops a replica that waits for the rest of a record which the primary's history lacks, and
+    returns whether it did. It would ask the new timeline for the segment after the fork, report
+    that as received, and never go back for the WAL in between. A server that has started after
+    `teach` reads the segment of the new timeline, which has no such record."""
+    if not primary.has_cut_off(replayed):
+        return False
+    mark = server.beside(layout.CUT_OFF)
+    slot, _, identity = driver.read(mark, "").partition(" ")
+    if slot == primary.slot and identity != server.identity():
+        return False
+    driver.write(mark, f"{primary.slot} {server.identity()}")
+    driver.say(f"restarting, to drop an incomplete WAL record at {wal.lsn(replayed)}")
+    server.stop()
+    return True
+
+
 def follow_closed(server: "Server", node: str) -> None:
     """Implements `follow` for a replica that accepts no queries: see status.is_stuck."""
     from failoverd_drivers.postgresql import upstream
@@ -174,6 +191,8 @@ def follow_closed(server: "Server", node: str) -> None:
             return
         server.store_password()
         primary.teach(position)
+        if stops_for_cut_off_record(server, primary, position):
+            return
         primary.claim_slot()
         server.configure({**AS_REPLICA, **primary.receiver_settings()})
         server.signal(signal.SIGHUP)
@@ -232,7 +251,9 @@ def follow(server: "Server") -> None:
         return
     if stops_for_slots(server, primary):
         return
-    primary.teach(int(server.sql.value("SELECT " + status.REPLAYED)))
+    primary.teach(replayed := int(server.sql.value("SELECT " + status.REPLAYED)))
+    if stops_for_cut_off_record(server, primary, replayed):
+        return
     wake_startup(server)
     primary.claim_slot()
     archive.retain(server)

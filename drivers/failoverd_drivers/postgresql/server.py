@@ -248,6 +248,8 @@ class Server(layout.Layout):
 
     @property
     def sql(self) -> "Connection":
+        if self._connection and self._connection.has_timed_out:
+            self.hang_up()
         self._connection = self._connection or self.connect()
         return self._connection
 

@@ -197,22 +197,30 @@ class Primary:
             return f"{self.node} no longer has the WAL that this copy needs"
         return None
 
+    def has_cut_off(self, replayed: int) -> bool:
+        """Returns whether the primary's history leaves the copy's at a record of which the copy has
+        only the beginning, up to the end of a segment. A disk without room for the next segment
+        leaves such a record."""
+        ended = (n for n, end in self.ends.items() if end == replayed)
+        return any(wal.leaves_segment(self.server, n, replayed, self.segment_size) for n in ended)
+
     def begin_segment(self, old: int, position: int) -> None:
-        """Creates the first segment of the primary's timeline from the last segment of the old one,
-        which it repeats. The receiver would slowly write a file of zeros, and then fill it: if the
-        primary were lost in between, that file would hide WAL that the copy has."""
+        """Creates the first segment of the timeline after `position` from the last segment of the
+        old one, which it repeats. The receiver would slowly write a file of zeros, and then fill
+        it: if the primary were lost in between, that file would hide WAL that the copy has."""
         offset = position % self.segment_size
         name = wal.segment_name(old, position, self.segment_size)[8:]
+        new = min((n for n, end in self.ends.items() if end > position), default=self.timeline)
         source = self.server.file(f"pg_wal/{old:08X}{name}")
         temporary = self.server.file("pg_wal/xlogtemp.failoverd")  # the server removes such files
-        if not offset or not os.path.exists(source):
+        if not os.path.exists(source):
             return
         with open(source, "rb") as earlier, open(temporary, "wb") as file:
             os.fchmod(file.fileno(), os.fstat(earlier.fileno()).st_mode)
             os.posix_fallocate(file.fileno(), 0, self.segment_size)
             file.write(earlier.read(offset))
         driver.sync(temporary)
-        os.rename(temporary, self.server.file(f"pg_wal/{self.timeline:08X}{name}"))
+        os.rename(temporary, self.server.file(f"pg_wal/{new:08X}{name}"))
 
     def bridge_short_timelines(self, replayed: int) -> None:
         """Downloads each segment that the primary cannot stream to a copy at position `replayed`.
@@ -252,7 +260,9 @@ class Primary:
         """Prepares the copy for the primary's timeline, which saves the receiver a connection."""
         known = timelines.own(self.server)[-1]
         timelines.write_tags(self.server, self.tags)
-        if known == max(self.ends, default=0) and self.ends[known] == replayed:
+        is_next = known == max(self.ends, default=0) and replayed % self.segment_size != 0
+        # The new segment also hides a record that was cut off.
+        if self.ends.get(known) == replayed and (is_next or self.has_cut_off(replayed)):
             self.begin_segment(known, replayed)
         self.copy_history(known)
         self.bridge_short_timelines(replayed)

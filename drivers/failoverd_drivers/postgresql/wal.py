@@ -83,6 +83,18 @@ def record_end(start: int, length: int, page: int, segment: int) -> int:
     return end + (OTHER_HEADER if next_page % segment else FIRST_HEADER)
 
 
+def leaves_segment(server: "Server", timeline: int, start: int, size: int) -> bool:
+    """Returns whether a record begins at `start`, and the copy has WAL up to the last page of that
+    segment. If the record is incomplete, a replay then waits for its rest in a later segment."""
+    path = server.file("pg_wal/" + segment_name(timeline, start, size))
+    try:
+        last = size - number_at(path, PAGE_SIZE, 4)
+        is_filled = number_at(path, last + PAGE_ADDRESS, 8) == start - start % size + last
+        return is_filled and number_at(path, start % size, 4) != 0
+    except FileNotFoundError:
+        return False
+
+
 def end_of_shutdown(server: "Server") -> "int | None":
     """Returns the end of the WAL of a cleanly stopped primary, or None if that WAL is gone."""
     (timeline, start), size = checkpoint(server), segment_size(server)

@@ -1,13 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """How the driver for PostgreSQL starts, watches and promotes a server that has real clients."""
 
+import copy
 import os
 import signal
 import subprocess
 
 import pytest
 from real.drivers.test_postgresql import (  # noqa: F401 (fixtures and marks)
+    REWOUND,
     both_ends,
+    diverge,
     every_version,
     make_hosts,
     make_primary,
@@ -321,6 +324,46 @@ def test_a_receiver_that_does_not_read_does_not_prevent_a_clean_stop(alpha):
     alpha.shell(f"pkill -STOP -x --ns {alpha.holder.pid} --nslist net pg_receivewal")
     alpha.sql("SELECT pg_logical_emit_message(true, 'a', repeat('b', 5000000))")
     assert alpha.run("demote", REASON="stop")["state"] == "stopped-primary"
+
+
+#: Freezes the process that serves the driver, and then asks two questions.
+FROZEN_SESSION = """
+import os, signal, health
+from failoverd_drivers.postgresql.server import Server
+
+server = Server()
+frozen, server.sql.seconds = int(server.sql.value("SELECT pg_backend_pid()")), 0.1
+os.kill(frozen, signal.SIGSTOP)
+try:
+    server.sql.value("SELECT 1")
+except health.Silent:
+    print(server.sql.value("SELECT 2"))
+finally:
+    os.kill(frozen, signal.SIGCONT)
+"""
+
+
+@only_debian
+def test_a_connection_that_has_timed_out_is_not_used_again(alpha):
+    *prefix, driver = alpha.command
+    python = ["env", f"PYTHONPATH={os.path.dirname(driver)}", "/usr/bin/python3", "-BS", "-c"]
+    script = copy.copy(alpha)
+    script.command = [*prefix, *python, FROZEN_SESSION]
+    assert (script.attempt("status"), script.output) == (0, "2\n")
+
+
+@both_ends
+def test_the_reserve_is_in_no_copy_and_no_backup(alpha, beta):
+    reserve = "global/pgsql_tmp.failoverd"
+    alpha.status()
+    assert any(alpha.path(reserve).iterdir())
+    alpha.as_postgres(f"{alpha.bin}/pg_basebackup -h /run/postgresql -Nc fast -D ~postgres/backup")
+    assert not alpha.shell("find ~postgres/backup -path '*pgsql_tmp.failoverd*'")
+    diverge(alpha, beta)
+    beta.status()
+    assert any(beta.path(reserve).iterdir())
+    alpha.run("rebuild", PRIMARY="beta")
+    assert REWOUND in alpha.output and not alpha.path(reserve).exists()
 
 
 #: Asks `is_stuck`, in simulated time, about a closed server whose startup process is awake from

@@ -79,8 +79,12 @@ class Database(Served):
         return self
 
     def put_as_client(self, item):
+        return self.attempt(f"INSERT INTO served VALUES ({item})")
+
+    def attempt(self, statement):
+        """Whether the statement succeeds within a few seconds."""
         cluster = self.cluster
-        words = cluster.ledger.query(cluster.role_address, f"INSERT INTO served VALUES ({item})")
+        words = cluster.ledger.query(cluster.role_address, statement)
         enter = ["nsenter", "-n", "-t", str(cluster.client.pid), "timeout", "-s", "KILL", "5"]
         return subprocess.run([*enter, *words, *self.options], capture_output=True).returncode == 0
 

@@ -2,10 +2,13 @@
 """Each driver on a hung, full or read-only disk, with real servers and a client as the judge. DRBD
 needs two kernels, and is in tests/real/vm."""
 
+import signal
+
 import pytest
 
 from lab import boottime
 from lab.disks import Disk, why_impossible
+from lab.host import LabError
 from lab.postgresql import PATIENCE
 from real.netns.data.served import Directory, Maria, Postgres, Redis
 
@@ -18,6 +21,8 @@ FAULTS = {
 }
 #: Longer than the three statuses that make a silent primary count as failed.
 SHARED_HANG = 40
+#: The seconds after which MariaDB tries again to write its binary log to a full disk.
+BINLOG_RETRY = 60
 
 
 def start(make, kind):
@@ -92,4 +97,49 @@ def test_a_hang_of_both_disks_moves_and_restarts_nothing(make, kind):
             )
         served.outage(writer)
     assert (served.wait_in_sync(), cluster.status("w1").epoch(served.role)) == ("alpha", epoch)
+    assert not set(writer.acknowledged) - served.items()
+
+
+@pytest.mark.parametrize("kind", [Postgres, Maria])
+def test_a_replica_that_was_away_takes_over_from_a_full_disk(make, kind):
+    served, disks = start(make, kind)
+    cluster = served.cluster
+    with served.writer() as writer:
+        cluster.sql("CREATE TABLE wide (id int PRIMARY KEY, x text)")
+        served.outage(writer)
+        cluster.end_daemon("beta", signal.SIGTERM)
+        served.outage(writer)
+        with disks["alpha"].fill():
+            served.wait_named("is full")
+            # With MariaDB, this commit stays halfway into the binary log.
+            served.attempt(f"INSERT INTO wide VALUES (1, '{'x' * 6000}')")
+            cluster.start("beta")
+            cluster.wait_up(served.role, "beta", seen_by="w1", timeout=PATIENCE + BINLOG_RETRY)
+            served.outage(writer)
+        wait_rejoined(served, "alpha")
+    assert not set(writer.acknowledged) - served.items()
+
+
+def test_a_primary_rejoins_after_a_full_disk_has_cut_off_its_last_wal_record(make):
+    long_record = "SELECT pg_logical_emit_message(true, 'a', repeat('b', 30 << 20))"
+    served, disks = start(make, Postgres)
+    cluster = served.cluster
+    with served.writer() as writer:
+        served.outage(writer)
+        since = len(cluster.log("alpha"))
+        # The daemon does not call this disk full, so the role stays until the record is written.
+        with disks["alpha"].fill(left_mib=18):
+            with pytest.raises(LabError, match="No space left on device"):
+                cluster.sql(long_record)
+            cluster.wait_up(served.role, "beta", seen_by="w1", timeout=PATIENCE)
+            cluster.sql(long_record)  # so beta has the segment in which alpha expects the rest
+            served.outage(writer)
+        wait_rejoined(served, "alpha")
+        served.outage(writer)
+    assert "rebuilding" not in cluster.log("alpha")[since:]
+    cluster.wait_for(
+        lambda: cluster.sql("SELECT count(*) FROM served", "alpha") == [str(len(served.items()))],
+        "alpha has replayed all writes",
+        PATIENCE,
+    )
     assert not set(writer.acknowledged) - served.items()
