@@ -262,8 +262,9 @@ def test_a_disk_is_announced_before_it_is_full(make, data):
 
 
 def test_a_directory_that_the_role_only_reads_is_no_fault(make, data, tmp_path):
-    for directory in (tmp_path, *tmp_path.parents[:2]):
-        directory.chmod(directory.stat().st_mode | 0o011)
+    for directory in (tmp_path, *tmp_path.parents):
+        if "pytest" in str(directory):
+            directory.chmod(directory.stat().st_mode | 0o011)
     cluster, disks = boot(make, data, user="nobody")
     with disks["alpha"].fill(), disks["alpha"].hang():
         assert stays(cluster, VERDICT)
