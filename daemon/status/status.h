@@ -57,7 +57,7 @@ struct status_sources {
 	const struct runner *runner;
 	const struct copies *copies; /* may be NULL */
 	const struct strays *strays;
-	const struct address_use *address_use; /* may be NULL */
+	const struct address_use *address_use;   /* may be NULL */
 	const struct client_watch *client_watch; /* may be NULL */
 	const struct bulletin *bulletin;
 	const struct resource_reports *resource_reports;

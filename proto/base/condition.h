@@ -132,8 +132,7 @@ static const struct condition_row CONDITION_TABLE[CONDITION_CODES] = {
                          .text = "the node's lease is too short for the response times of "
                                  "the voters: see the log there"},
     [CONDITION_NETWORK] = {"not-heard-on-network", BARS,
-                           .text =
-                               "clients cannot reach that node on the role's network"},
+                           .text = "clients cannot reach that node on the role's network"},
     [CONDITION_MUTE] =
 	{"may-not-vote-yet", BARS_BRIEFLY, "the node has just started and may not vote yet",
          .refusal = "the daemon on that node has just started and will vote in a few seconds"},

@@ -46,8 +46,8 @@ enum event_kind {
 	EVENT_COPY,    /* the status from the driver of the role's data; see member_copy_order */
 	EVENT_RELEASE, /* how long this host needs to stop the role after its lease has expired */
 	EVENT_REACH,   /* which nodes reach clients of the role that this node does not reach */
-	EVENT_SIDE, /* how this node stands on the clients' networks while its partner is silent */
-	EVENT_DISKS,   /* the state of the file systems that a role uses on this host */
+	EVENT_SIDE,  /* how this node stands on the clients' networks while its partner is silent */
+	EVENT_DISKS, /* the state of the file systems that a role uses on this host */
 };
 
 enum { PENALTY_WHY_BYTES = 128 };

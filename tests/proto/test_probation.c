@@ -81,7 +81,7 @@ START_TEST(the_wait_doubles_from_the_second_stall_up_to_a_limit)
 		stall(s);
 		ck_assert_int_eq(reported_seconds(s), waits[i] * MAX_LAG_MS / 1000);
 		const int ms = ms_to_return(s);
-		ck_assert_int_ge(ms, waits[i] * MAX_LAG_MS);
+		ck_assert_int_ge(ms, (int64_t)waits[i] * MAX_LAG_MS);
 		ck_assert_int_le(ms, waits[i] * MAX_LAG_MS + AT_ONCE_MS);
 		ck_assert_uint_eq(reported_seconds(s), 0);
 	}

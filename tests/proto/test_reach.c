@@ -10,7 +10,8 @@
 #include "proto/wire/sections.h"
 #include "tests/suite.h"
 
-enum host { ALPHA, BETA, GAMMA, GATEWAY, CLIENT, HOSTS, NODES = GATEWAY };
+enum host { ALPHA, BETA, GAMMA, GATEWAY, CLIENT, HOSTS };
+constexpr unsigned NODES = GATEWAY;
 enum { ROLE = 100, TICK_MS = 200, HOUR = 18000, SEEDS = 40 };
 
 static const struct timing LAN = {{200'000'000}, {2'000'000'000}, {500'000'000}};

@@ -15,11 +15,11 @@ struct course {
 	/* the resident drivers; NULL if each verb runs as a new process */
 	struct trial_run *residents[INSTANCES];
 	bool has_started, has_run, is_async, is_killed, rewinds;
-	bool is_incomplete;        /* a step could not establish its condition */
-	uint64_t mark;             /* the position that the replica has to reach */
-	unsigned writes;           /* the number of writes so far */
-	unsigned given_up;         /* the number of a write that may be missing, or 0 */
-	struct trial_run *blocked; /* the client process of a blocked write; owned */
+	bool is_incomplete;                 /* a step could not establish its condition */
+	uint64_t mark;                      /* the position that the replica has to reach */
+	unsigned writes;                    /* the number of writes so far */
+	unsigned given_up;                  /* the number of a write that may be missing, or 0 */
+	struct trial_run *blocked;          /* the client process of a blocked write; owned */
 	struct disk_paths disks[INSTANCES]; /* those of each copy's last status */
 	enum copy_state without_disks;      /* the first state that was reported without disks */
 	bool ignores_modes;                 /* the scratch directory could not be made unwritable */
