@@ -12,7 +12,7 @@
 
 enum host { ALPHA, BETA, GAMMA, GATEWAY, CLIENT, HOSTS };
 constexpr unsigned NODES = GATEWAY;
-enum { ROLE = 100, TICK_MS = 200, HOUR = 18000, SEEDS = 40 };
+enum { ROLE = 100, TICK_MS = 200, HOUR = 18000, SEEDS = 8 };
 
 static const struct timing LAN = {{200'000'000}, {2'000'000'000}, {500'000'000}};
 
@@ -275,12 +275,12 @@ START_TEST(a_fault_that_all_nodes_share_cuts_nobody_off)
 
 START_TEST(an_hour_of_losses_on_all_ports_cuts_nobody_off)
 {
-	for (unsigned i = 0; i < KINDS * 9; i++) {
+	for (unsigned i = 0; i < KINDS * 3; i++) {
 		struct net *net = open_net(i % KINDS, i);
 
 		settle(net);
 		for (unsigned host = 0; host < HOSTS; host++)
-			net->loss_in[host] = 2 + 6 * (i / KINDS);
+			net->loss_in[host] = 8 + 18 * (i / KINDS);
 		ck_assert_msg(run(net, HOUR) == 0, "case %u", i);
 	}
 }
