@@ -10,8 +10,8 @@
 
 enum { GROUP_PROGRAM_BYTES = 32 };
 
-/* The processes that belong with a given one, whoever has started it: those that the system keeps
- * together with it, or else all that have its name and are not older. All zero if unknown. */
+/* A process and the others in its control group. Without a control group, these are all processes
+ * that have the same name and are not older. All zero if unknown. */
 struct process_group {
 	char name[CHILD_GROUP_BYTES]; /* "" if the system keeps no such group */
 	char program[GROUP_PROGRAM_BYTES];
